@@ -68,6 +68,21 @@ pub mod causal {
         are_of_starts, disagreements, has_recorded_clocks, place, span_disagreements, span_ref,
     };
 
+    /// ```
+    /// # use causet::causal::VectorClock;
+    /// let (mut shop, mut bank) = (VectorClock::new(), VectorClock::new());
+    /// shop.tick("shop");
+    /// bank.tick("bank");
+    /// assert_eq!(shop.partial_cmp(&bank), None);
+    ///
+    /// // The bank receives a message from the shop.
+    /// bank.merge(&shop);
+    /// bank.tick("bank");
+    /// assert!(shop < bank);
+    /// assert_eq!(bank.get("bank"), 2);
+    /// ```
+    pub use causet_traces::causal::VectorClock;
+
     #[doc(hidden)]
     #[deprecated = "use `causet::calls`, `causet::latency` or `causet::overview`"]
     pub use crate::{

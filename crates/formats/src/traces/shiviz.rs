@@ -8,6 +8,7 @@ use crate::store::{Any, Attribute, NewEvent, NewSpan, OrderedEvent, PositionUnit
 use crate::stream::at;
 use crate::{Format, Layout, Reading, Source, Writes};
 use causet_checkers::order::Sort;
+use causet_traces::causal::VectorClock;
 use foldhash::HashMap;
 use regex::Regex;
 use serde_json::{Map, json};
@@ -126,22 +127,20 @@ pub fn log_regex(text: &str) -> Result<Regex, String> {
     Ok(regex)
 }
 
-type Vector = BTreeMap<String, u64>;
-
-fn vector(text: &str) -> Option<Vector> {
+fn vector(text: &str) -> Option<VectorClock<String>> {
     serde_json::from_str(text.trim()).ok()
 }
 
 struct Event<'t> {
     host: &'t str,
     text: &'t str,
-    clock: Vector,
+    clock: VectorClock<String>,
     line: u64,
 }
 
 impl Event<'_> {
     fn seq(&self) -> u64 {
-        self.clock.get(self.host).copied().unwrap_or(0)
+        self.clock.get(self.host)
     }
 }
 
@@ -200,7 +199,7 @@ fn layout(text: &str) -> Option<&'static str> {
         line.split_once(' ').is_some_and(|(host, clock)| {
             !host.is_empty()
                 && host.bytes().all(|byte| byte > b' ' && !b"{}".contains(&byte))
-                && vector(clock).is_some_and(|clock| clock.contains_key(host))
+                && vector(clock).is_some_and(|clock| clock.iter().any(|(known, _)| known == host))
         })
     };
     let lines = text.lines().filter(|line| !line.trim().is_empty() && !line.starts_with("==="));
@@ -334,13 +333,13 @@ impl Log<'_> {
     /// explains the most. If such an event is missing in the log, also includes the last logged event before it.
     fn peers(&self, at: usize, before: Option<usize>) -> Vec<(String, u64)> {
         let event = &self.events[at];
-        let known = |host: &str| before.and_then(|before| self.events[before].clock.get(host).copied()).unwrap_or(0);
-        let news = event.clock.iter().filter(|(host, count)| *host != event.host && **count > known(host));
-        let mut news: Vec<(&str, u64)> = news.map(|(host, count)| (&**host, *count)).collect();
+        let known = |host: &str| before.map_or(0, |before| self.events[before].clock.get(host));
+        let news = event.clock.iter().filter(|(host, count)| *host != event.host && *count > known(host));
+        let mut news: Vec<(&str, u64)> = news.map(|(host, count)| (&**host, count)).collect();
         let sender = |host: &str, count: u64| self.last(host, count).map(|sender| &self.events[sender]);
         let told = |&(host, count): &(&str, u64)| {
             let tells =
-                |sender: &Event<'_>| news.iter().filter(|(host, count)| sender.clock.get(*host) >= Some(count)).count();
+                |sender: &Event<'_>| news.iter().filter(|(host, count)| sender.clock.get(*host) >= *count).count();
             sender(host, count).map_or(0, tells)
         };
         // Sorting by the number of explained entries is quadratic, so it is done only for a few hosts.
@@ -358,9 +357,9 @@ impl Log<'_> {
             }
             peers.push((host, count));
             let sender = sender(host, count);
-            for (host, count) in sender.into_iter().flat_map(|sender| &sender.clock) {
+            for (host, count) in sender.into_iter().flat_map(|sender| sender.clock.iter()) {
                 let known = implied.entry(host).or_default();
-                *known = count.max(known).to_owned();
+                *known = count.max(*known);
             }
             let last = sender.map_or(0, Event::seq);
             if last < count && last > known(host) {

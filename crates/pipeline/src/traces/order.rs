@@ -2,6 +2,7 @@
 
 use crate::{Context, Data};
 use causet_report::outcome::{Order, RemarkKind, Report, Unknown};
+use causet_report::units::counted;
 use causet_traces::causal::{At, Comparer};
 use causet_traces::store::SpanStore;
 use causet_traces::trace_context::TraceParent;
@@ -50,7 +51,16 @@ pub fn order(data: &Data, question: &OrderQuestion, context: &Context) -> Result
             report.cause = why.map(|why| Unknown::new("missing-data", why));
             Order::Pair(pair)
         }
-        OrderQuestion::ConcurrentWith(span) => Order::Concurrent(comparer.concurrent(find(span)?)?),
+        OrderQuestion::ConcurrentWith(span) => {
+            let (found, only_recorded) = comparer.concurrent_and_recorded(find(span)?)?;
+            if only_recorded > 0 {
+                let spans = counted(only_recorded, "span");
+                remarks.push(format!(
+                    "only the recorded vector clocks show the order of {spans}; the traces have no path"
+                ));
+            }
+            Order::Concurrent(found)
+        }
     });
     report.remark("order", RemarkKind::Warning, remarks);
     Ok(report)

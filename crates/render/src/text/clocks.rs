@@ -7,7 +7,11 @@ use causet_report::outcome::{ClockComparison, ComparedSpan, EventClock, OrderClo
 use std::collections::{BTreeMap, BTreeSet};
 
 pub(super) fn text(out: &mut String, clocks: &OrderClocks, pair: &Pair, look: &Look) {
-    let basis = if pair.exact { "by process and incarnation" } else { "by process, including assumed steps" };
+    let basis = match pair.exact {
+        _ if pair.needs_recorded_clocks() => "as recorded in `vc.*` or `causet.clock.vector`",
+        true => "by process and incarnation",
+        false => "by process, including assumed steps",
+    };
     put!(out, "\n{HEAD}Vector clocks{HEAD:#}, {basis}");
     table(out, clocks, look.limit.unwrap_or(usize::MAX));
 

@@ -39,6 +39,7 @@ fn meaning(edge: &str) -> &str {
         "message" => "sent what was received by",
         "peer" => "timer or write that completes as",
         "recovery" => "wrote the data that was recovered by",
+        Step::RECORDED_CLOCK => "has a smaller recorded vector clock than",
         other => other,
     }
 }
@@ -64,7 +65,9 @@ fn pair_text(out: &mut String, pair: &Pair, clocks: Option<&OrderClocks>, look: 
         _ => String::new(),
     };
     let separator = if meaning.is_empty() { "" } else { ": " };
-    put!(out, "{style}{relation}{style:#}{separator}{meaning}");
+    let basis =
+        if pair.needs_recorded_clocks() && !meaning.is_empty() { ", by the recorded vector clocks" } else { "" };
+    put!(out, "{style}{relation}{style:#}{separator}{meaning}{basis}");
     put!(out, "  A  {}{}", named(from), trace(from, to));
     put!(out, "  B  {}{}", named(to), trace(to, from));
     if look.verbosity < 0 {
@@ -93,6 +96,7 @@ fn fact_text(out: &mut String, fact: &Evidenced, pair: &Pair, look: &Look) {
     let rests = match fact.certain {
         true if pair.exact => "certain: the traces record their causal order",
         true => "certain: it does not depend on clocks",
+        false if fact.needs_recorded_clocks() => "assumed: the traces have no path, but the recorded clocks show one",
         false if fact.path.iter().all(|step| step.certain || step.edge == "link-start") => {
             "assumed: the link may have been added later"
         }

@@ -48,13 +48,36 @@ pub struct Evidenced {
 /// A step of a causal path.
 #[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize, JsonSchema)]
 pub struct Step {
-    /// The kind of edge that leads here: `program`, `parent`, `link`, `link-start`, `child-end`, `local`, `message`, `peer` or `recovery`.
+    /// The kind of edge that leads here: `program`, `parent`, `link`, `link-start`, `child-end`, `local`, `message`, `peer`, `recovery`
+    /// or `recorded-clock`.
     pub edge: String,
     /// Whether the step is independent of timestamps.
     pub certain: bool,
     /// The event that this step leads to.
     #[serde(flatten)]
     pub place: SpanEvent,
+}
+
+impl Step {
+    /// The edge from an event to one whose recorded vector clock is greater.
+    #[doc(hidden)]
+    pub const RECORDED_CLOCK: &str = "recorded-clock";
+}
+
+impl Evidenced {
+    /// Whether the path needs the vector clocks that the spans recorded.
+    #[doc(hidden)]
+    pub fn needs_recorded_clocks(&self) -> bool {
+        self.path.iter().any(|step| step.edge == Step::RECORDED_CLOCK)
+    }
+}
+
+impl Pair {
+    /// Whether only the vector clocks that the spans recorded show the relation.
+    #[doc(hidden)]
+    pub fn needs_recorded_clocks(&self) -> bool {
+        self.facts.iter().any(Evidenced::needs_recorded_clocks)
+    }
 }
 
 /// The spans that are concurrent with a span: none of their events happens before or after any of its events.

@@ -5,11 +5,13 @@ use super::exact::{ExactEdge, ExactEvent, ExactOrder};
 use super::extent::{Extent, Standing, Truth, stand};
 use super::graph::gaps::Gaps;
 use super::graph::{CausalGraph, EdgeKind, EventId};
+use super::recorded_order::{Clocked, RecordedOrder};
 use super::relation::Relation;
-use super::span_ref;
-use crate::outcome::{Concurrent, Evidenced, Pair, SpanEvent, Step};
+use super::{Order, span_ref};
+use crate::outcome::{ComparedSpan, Concurrent, EventClock, Evidenced, OrderClocks, Pair, SpanEvent, Step};
 use crate::store::SpanStore;
 use causet_checkers::order::Sort;
+use std::cell::LazyCell;
 
 /// The spans of one call: an operation, its attempt, and the span of the server.
 const MAX_CHAIN: usize = 3;
@@ -27,12 +29,11 @@ pub enum At {
     Recorded(usize),
 }
 
-/// The order of some traces.
-pub(super) enum Order {
-    /// Recorded by exact events.
-    Exact(Box<ExactOrder>),
-    /// Reconstructed from spans.
-    Rebuilt(Box<CausalGraph>),
+/// A relation that the traces leave open, and that recorded vector clocks decide.
+pub(super) struct RecordedAnswer {
+    relation: Standing,
+    facts: Vec<Evidenced>,
+    pub clocks: OrderClocks,
 }
 
 /// Compares the spans of some traces by the causal order.
@@ -72,6 +73,19 @@ impl<'a> Comparer<'a> {
         let before = |from, to| self.before(&around, from, to);
         let by_events = stand(x, y, before);
         let relation = self.with_times(by_events, x, y, &around, self.times().as_ref());
+        let exact = matches!(self.order, Order::Exact(_));
+
+        if self.is_left_open(by_events)
+            && self.is_left_open(relation)
+            && let Some(RecordedAnswer { relation, facts, .. }) = self.by_recorded_clocks(x, y)
+        {
+            let is_known = relation != Standing::Unknown;
+            let why = "the recorded vector clocks order some of their events, but others are missing";
+            let (relation, certain) = (relation.id().to_owned(), is_known.then_some(false));
+            let pair = Pair { from: self.named(a), to: self.named(b), relation, certain, exact, facts };
+            return Ok((pair, (!is_known).then(|| why.to_owned())));
+        }
+
         let facts = match relation {
             Standing::Before => self.precedence(x, y),
             Standing::After => self.precedence(y, x),
@@ -99,10 +113,73 @@ impl<'a> Comparer<'a> {
             Standing::Overlapping => Some(facts.iter().any(|fact| fact.certain)),
             Standing::Concurrent | Standing::Equal => Some(true),
         };
-        let exact = matches!(self.order, Order::Exact(_));
         let pair =
             Pair { from: self.named(a), to: self.named(b), relation: relation.id().to_owned(), certain, exact, facts };
         Ok((pair, why))
+    }
+
+    /// Whether a message that is not in the traces could change a relation.
+    fn is_left_open(&self, standing: Standing) -> bool {
+        standing == Standing::Unknown || standing == Standing::Concurrent && matches!(self.order, Order::Rebuilt(_))
+    }
+
+    /// `None` if the recorded vector clocks add nothing to the traces.
+    pub(super) fn by_recorded_clocks(&self, x: Extent, y: Extent) -> Option<RecordedAnswer> {
+        let recorded = RecordedOrder::of(self.store, &self.order, x)?;
+        let around = self.around(x);
+        let by_traces = |from, to| self.before(&around, from, to);
+
+        let relation = recorded.standing(y, by_traces);
+        if relation == stand(x, y, by_traces) {
+            return None;
+        }
+        let ordered = match relation {
+            Standing::Before => vec![(x.last, y.first)],
+            Standing::After => vec![(y.last, x.first)],
+            _ => known(x, y, |from, to| recorded.before(from, to, by_traces) == Truth::Yes),
+        };
+
+        let (mut facts, mut clocks) = (Vec::new(), None);
+        for (from, to) in ordered {
+            if by_traces(from, to) == Truth::Yes {
+                facts.extend(self.evidence(from, to));
+            } else if let Some((fact, compared)) = self.recorded_evidence(&recorded, [x, y], from, to) {
+                facts.push(fact);
+                clocks.get_or_insert(compared);
+            }
+        }
+        Some(RecordedAnswer { relation, facts, clocks: clocks? })
+    }
+
+    /// A path between events of `x` and `y` that has a step between two recorded clocks, and these clocks.
+    fn recorded_evidence(
+        &self,
+        recorded: &RecordedOrder<'_>,
+        [x, y]: [Extent; 2],
+        from: u32,
+        to: u32,
+    ) -> Option<(Evidenced, OrderClocks)> {
+        let is_forward = (x.first..=x.last).contains(&from);
+        let [source, target] = recorded.step(if is_forward { [x, y] } else { [y, x] }, from, to)?;
+
+        let traced = |from, to| self.evidence(from, to).map(|fact| fact.path).unwrap_or_default();
+        let mut path = traced(from, source.until);
+        path.push(Step { edge: Step::RECORDED_CLOCK.to_owned(), certain: false, place: self.place(target.event) });
+        path.extend(traced(target.event, to));
+        let fact = Evidenced { earlier: self.place(from), later: self.place(to), certain: false, path };
+
+        // A clock need not be one of the compared span itself.
+        let column = |of, compared: Extent, clocked: &Clocked| {
+            let event = match clocked.span == compared.span {
+                true => self.place(clocked.event).event,
+                false if std::ptr::eq(clocked, source) => "successor".to_owned(),
+                false => "predecessor".to_owned(),
+            };
+            EventClock { of, event, vector: recorded.entries(clocked) }
+        };
+        let [of_x, of_y] = if is_forward { [source, target] } else { [target, source] };
+        let events = vec![column(ComparedSpan::From, x, of_x), column(ComparedSpan::To, y, of_y)];
+        Some((fact, OrderClocks { events, comparisons: Vec::new() }))
     }
 
     fn times(&self) -> Option<SpanTimes<'_>> {
@@ -220,16 +297,37 @@ impl<'a> Comparer<'a> {
     /// # Errors
     /// A message if the event does not exist.
     pub fn concurrent(&self, with: (usize, At)) -> Result<Concurrent, String> {
+        self.concurrent_and_recorded(with).map(|(found, _)| found)
+    }
+
+    /// The answer of [`Self::concurrent`], and the number of spans that only recorded vector clocks order.
+    #[doc(hidden)]
+    pub fn concurrent_and_recorded(&self, with: (usize, At)) -> Result<(Concurrent, u64), String> {
         let x = self.extent(with)?;
         let around = self.around(x);
         let exact = matches!(self.order, Order::Exact(_));
         let mut found = Concurrent { with: self.named(with), exact, ..Concurrent::default() };
         let times = self.times();
+        let by_traces = |from, to| self.before(&around, from, to);
+        let recorded = LazyCell::new(|| RecordedOrder::of(self.store, &self.order, x));
+        let mut only_recorded = 0;
         for span in (0..self.store.len()).filter(|span| *span != with.0) {
             // Spans without an exact event are not ordered.
             let Ok(y) = self.extent((span, At::Whole)) else { continue };
-            let by_events = stand(x, y, |from, to| self.before(&around, from, to));
-            match self.with_times(by_events, x, y, &around, times.as_ref()) {
+            let by_events = stand(x, y, by_traces);
+            let mut relation = self.with_times(by_events, x, y, &around, times.as_ref());
+            if self.is_left_open(by_events)
+                && self.is_left_open(relation)
+                && let Some(recorded) = &*recorded
+            {
+                let by_clocks = recorded.standing(y, by_traces);
+                if by_clocks != by_events {
+                    relation = by_clocks;
+                    only_recorded += u64::from(by_clocks != Standing::Unknown);
+                }
+            }
+
+            match relation {
                 Standing::Before => found.after += 1,
                 Standing::After => found.before += 1,
                 Standing::Overlapping => found.overlapping += 1,
@@ -245,7 +343,7 @@ impl<'a> Comparer<'a> {
                 (place.span.trace_id != with.span.trace_id, place.time_ns.abs_diff(with.time_ns))
             });
         }
-        Ok(found)
+        Ok((found, only_recorded))
     }
 
     /// For a span without exact events, the span that has recorded them for its call: the first below it, or else the first

@@ -27,12 +27,14 @@ mod graph;
 mod names;
 mod pair_clocks;
 pub(super) mod recorded_clocks;
+mod recorded_order;
 mod relation;
 #[doc(hidden)]
 pub mod resolution;
 mod space_time;
 mod span_ref;
 mod to_petgraph;
+mod vector_clock;
 
 pub use clocks::offsets::ClockOffsets;
 pub use clocks::span_clocks::{ServiceClocks, SpanDisagreement, SpanDisagreements, are_of_starts, span_disagreements};
@@ -42,6 +44,7 @@ pub use diagnose::{Diagnosis, TraceProblem};
 pub use exact::{
     Disagreement, ExactEdge, ExactEdges, ExactEvent, ExactKind, ExactOrder, Id, Lane, UnknownPairs, disagreements,
 };
+pub(crate) use exact::{Dangling, DanglingReferences};
 pub use graph::outline::CausalOutline;
 pub use graph::relation::{RelationAnswer, RestsOn};
 pub use graph::{CausalGraph, EdgeKind, EventId, EventKind};
@@ -50,6 +53,15 @@ pub use relation::Relation;
 #[doc(hidden)]
 pub use space_time::TraceDiagrams;
 pub use span_ref::{place, span_ref};
+pub use vector_clock::VectorClock;
+
+/// The order of some traces.
+enum Order {
+    /// Recorded by exact events.
+    Exact(Box<ExactOrder>),
+    /// Reconstructed from spans.
+    Rebuilt(Box<CausalGraph>),
+}
 
 #[cfg(test)]
 pub(crate) mod tests;

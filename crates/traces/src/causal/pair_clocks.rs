@@ -1,8 +1,9 @@
 //! The vector clocks behind the relation of two spans, and the entries that decide it.
 
+use super::Order;
 use super::clocks::lanes::ProcessLanes;
 use super::clocks::vectors::Vectors;
-use super::compare::{At, Comparer, Order};
+use super::compare::{At, Comparer};
 use super::extent::Standing;
 use causet_report::outcome::{ClockComparison, ClockEntry, ComparedSpan, EventClock, OrderClocks, Pair};
 use std::collections::BTreeSet;
@@ -19,6 +20,12 @@ impl Comparer<'_> {
     #[doc(hidden)]
     pub fn clocks(&self, from: (usize, At), to: (usize, At), pair: &Pair) -> Result<OrderClocks, String> {
         let (from, to) = (self.extent(from)?, self.extent(to)?);
+        if pair.needs_recorded_clocks()
+            && let Some(recorded) = self.by_recorded_clocks(from, to)
+        {
+            return Ok(recorded.clocks);
+        }
+
         let [from_first, from_last] = [from.first, from.last].map(|event| SpanBound { of: ComparedSpan::From, event });
         let [to_first, to_last] = [to.first, to.last].map(|event| SpanBound { of: ComparedSpan::To, event });
 

@@ -2,7 +2,7 @@
 //! text or number), and `causet.clock.lamport`.
 
 use super::relation::Relation;
-use crate::statistics::sorted;
+use super::vector_clock::VectorClock;
 use crate::store::{Any, Rows, SpanStore, Sym};
 use foldhash::{HashMap, HashMapExt};
 use std::cmp::Ordering;
@@ -22,8 +22,8 @@ pub fn has_recorded_clocks(store: &SpanStore) -> bool {
     Reader::new(store).is_some()
 }
 
-/// Counts by key, ascending.
-pub(crate) type Vector = Box<[(u32, u64)]>;
+/// A recorded vector clock, whose processes a [`Reader`] has numbered.
+pub(crate) type Vector = VectorClock<u32>;
 
 /// Reads recorded clocks, and numbers the keys of the vectors.
 pub(crate) struct Reader<'a> {
@@ -54,14 +54,14 @@ impl<'a> Reader<'a> {
         let store = self.store;
         match self.vector.and_then(|name| store.attributes().find(rows, name)) {
             Some(Any::Str(sym)) => {
-                let components: BTreeMap<String, u64> = serde_json::from_str(store.text(sym)).ok()?;
-                Some(self.sorted(components.iter().map(|(key, count)| (&**key, *count))))
+                let clock: VectorClock<String> = serde_json::from_str(store.text(sym)).ok()?;
+                Some(self.numbered(clock.iter().map(|(key, count)| (key.as_str(), count))))
             }
             Some(Any::Map(rows)) => {
                 let pairs = store.attributes().pairs(rows);
                 let pairs = pairs.map(|(key, value)| Some((store.text(key), count(store, value)?)));
                 let components: BTreeMap<&str, u64> = pairs.collect::<Option<_>>()?;
-                Some(self.sorted(components.into_iter()))
+                Some(self.numbered(components.into_iter()))
             }
             Some(_) => None,
             None if self.components.is_empty() => None,
@@ -69,7 +69,7 @@ impl<'a> Reader<'a> {
                 let pairs = store.attributes().pairs(rows);
                 let named = pairs.filter_map(|(key, value)| Some((*self.components.get(&key)?, count(store, value)?)));
                 let components: BTreeMap<&str, u64> = named.collect();
-                (!components.is_empty()).then(|| self.sorted(components.into_iter()))
+                (!components.is_empty()).then(|| self.numbered(components.into_iter()))
             }
         }
     }
@@ -94,14 +94,18 @@ impl<'a> Reader<'a> {
         self.keys.len()
     }
 
-    fn sorted<'k>(&mut self, components: impl Iterator<Item = (&'k str, u64)>) -> Vector {
+    /// The keys, by their numbers.
+    pub(super) fn into_names(self) -> BTreeMap<u32, String> {
+        self.keys.into_iter().map(|(name, number)| (number, name)).collect()
+    }
+
+    fn numbered<'k>(&mut self, components: impl Iterator<Item = (&'k str, u64)>) -> Vector {
         let numbered = components.filter(|(_, count)| *count > 0).map(|(key, count)| {
             let next = self.keys.len() as u32;
             let number = self.keys.get(key).copied();
             (number.unwrap_or_else(|| *self.keys.entry(key.to_owned()).or_insert(next)), count)
         });
-        let sorted = sorted(numbered);
-        sorted.into()
+        numbered.collect()
     }
 }
 
@@ -114,12 +118,12 @@ fn count(store: &SpanStore, value: Any) -> Option<u64> {
 }
 
 /// How two events are related by their vector clocks.
-pub(crate) fn of_vectors(a: &[(u32, u64)], b: &[(u32, u64)]) -> Relation {
-    match (within(a, b), within(b, a)) {
-        (true, true) => Relation::Equal,
-        (true, false) => Relation::Before,
-        (false, true) => Relation::After,
-        (false, false) => Relation::Concurrent,
+pub(crate) fn of_vectors(a: &Vector, b: &Vector) -> Relation {
+    match a.partial_cmp(b) {
+        Some(Ordering::Equal) => Relation::Equal,
+        Some(Ordering::Less) => Relation::Before,
+        Some(Ordering::Greater) => Relation::After,
+        None => Relation::Concurrent,
     }
 }
 
@@ -130,12 +134,4 @@ pub(crate) fn of_lamports(a: u64, b: u64) -> Relation {
         Ordering::Equal => Relation::Concurrent,
         Ordering::Greater => Relation::After,
     }
-}
-
-/// Whether every component of a vector is at most that of the other.
-fn within(a: &[(u32, u64)], b: &[(u32, u64)]) -> bool {
-    let mut others = b.iter();
-    a.iter().all(|&(key, count)| {
-        others.by_ref().find(|(other, _)| *other >= key).is_some_and(|&other| other.0 == key && other.1 >= count)
-    })
 }

@@ -24,18 +24,18 @@ impl Watch<Server> for Invariants {
             delivered.clone_from(&server.delivered);
         }
         for (from, number, after) in &server.step.delivered {
-            let count = |of: &NodeId| delivered.get(of).copied().unwrap_or(0);
+            let count = |of: &NodeId| delivered.get(of);
             if count(from) + 1 != *number {
                 let detail = format!("server {node} delivers message {number} after {}", count(from));
                 return broken("fifo", detail);
             }
-            if let Some((lacking, _)) = after.iter().find(|(of, least)| count(of) < **least) {
+            if let Some((lacking, _)) = after.iter().find(|(of, least)| count(of) < *least) {
                 let detail = format!(
                     "server {node} delivers message {number} of server {from} before one of server {lacking} that comes before it"
                 );
                 return broken("causal-delivery", detail);
             }
-            delivered.insert(*from, *number);
+            delivered.tick(*from);
         }
         Ok(())
     }

@@ -21,6 +21,7 @@ use crate::node::{
 };
 use crate::registry::Entry;
 use causet_checkers::history::Value;
+use causet_traces::causal::VectorClock;
 use serde::{Deserialize, Serialize};
 use std::collections::BTreeMap;
 use strum::IntoStaticStr;
@@ -31,7 +32,7 @@ const AGAIN: u64 = 50_000_000;
 const PATIENCE: u64 = 1_000_000_000;
 
 /// By server: a number of its messages.
-pub type Vector = BTreeMap<NodeId, u64>;
+pub type Vector = VectorClock<NodeId>;
 
 /// A message.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, IntoStaticStr)]
@@ -66,7 +67,7 @@ pub struct Server {
     forgotten: u64,
     compaction: Compaction,
     /// By server: how many of these it has delivered.
-    acknowledged: Vector,
+    acknowledged: BTreeMap<NodeId, u64>,
     /// Messages that arrived before others that they depend on.
     early: BTreeMap<(NodeId, u64), (Vector, i64)>,
     step: Step,
@@ -88,14 +89,14 @@ impl Server {
             sent: Vec::new(),
             forgotten: 0,
             compaction: Compaction::new(setup, u64::MAX),
-            acknowledged: Vector::new(),
+            acknowledged: BTreeMap::new(),
             early: BTreeMap::new(),
             step: Step::default(),
         }
     }
 
     fn count(&self, of: NodeId) -> u64 {
-        self.delivered.get(&of).copied().unwrap_or(0)
+        self.delivered.get(&of)
     }
 
     /// A server delivers its own message at once, and sends it to the others when it is durable.
@@ -114,9 +115,9 @@ impl Server {
 
     fn deliver(&mut self, from: NodeId, number: u64, after: &Vector, out: &mut Out<'_>) {
         assert_eq!(number, self.count(from) + 1, "the messages of a server are delivered in their order");
-        let known = after.iter().all(|(node, count)| self.count(*node) >= *count);
+        let known = *after <= self.delivered;
         self.setup.assert(known, "a message is delivered after everything that its sender had delivered");
-        self.delivered.insert(from, number);
+        self.delivered.tick(from);
         self.compaction.grown(after);
         self.step.delivered.push((from, number, after.clone()));
         out.note("deliver", [("from", from.into()), ("number", number.into())]);
@@ -128,7 +129,7 @@ impl Server {
         if self.setup.has(&mutants::DELIVER_ON_RECEIPT) {
             return number == self.count(from) + 1;
         }
-        number == self.count(from) + 1 && after.iter().all(|(node, count)| self.count(*node) >= *count)
+        number == self.count(from) + 1 && *after <= self.delivered
     }
 
     fn receive(&mut self, from: NodeId, number: u64, message: (Vector, i64), out: &mut Out<'_>) {
@@ -199,7 +200,7 @@ impl Process for Server {
                             continue;
                         }
                     };
-                    *self.delivered.entry(from).or_default() += 1;
+                    self.delivered.tick(from);
                 }
                 self.step.started = true;
                 self.again(out);

@@ -20,6 +20,7 @@
 //! either direction. Complete data has no holes. If only the end of a lane is lost and no event refers to it, no
 //! relation is unknown.
 
+mod dangling;
 mod order;
 mod path;
 mod read;
@@ -30,6 +31,7 @@ mod tree;
 #[cfg(test)]
 mod tests;
 
+pub(crate) use dangling::{Dangling, DanglingReferences};
 pub use path::ExactEdge;
 pub use read::Id;
 pub use recorded::{Disagreement, disagreements};
@@ -227,6 +229,10 @@ impl ExactOrder {
         let attributes = self.events[event.index()].attributes;
         let recorded = store.span(self.span(event)).events().find(|recorded| recorded.attributes == attributes);
         recorded.map_or(0, |recorded| recorded.time)
+    }
+
+    pub(super) fn attributes_of(&self, event: ExactEvent) -> Rows {
+        self.events[event.index()].attributes
     }
 
     /// The Lamport clock: one more than the greatest of its predecessors. Where events are missing, a lower bound.

@@ -132,6 +132,11 @@ impl CausalGraph {
         self.event_span.is_empty()
     }
 
+    /// The number of events and of the auxiliary vertices between them.
+    pub(super) fn vertices(&self) -> usize {
+        self.vertices
+    }
+
     /// The start of a span.
     pub fn start(&self, span: usize) -> EventId {
         EventId(self.first_event[span])
