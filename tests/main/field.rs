@@ -177,3 +177,8 @@ fn counterexamples_that_prove_their_conclusion() {
 fn libraries_on_redis() {
     run("redis");
 }
+
+#[test]
+fn spans_of_our_own_servers() {
+    run("own-systems");
+}

@@ -77,3 +77,17 @@ fn what_is_left_is_checked_in_the_end_or_counted() {
         assert_eq!(printed.contains("not checked live"), code == 3, "{run}: {printed}");
     }
 }
+
+#[test]
+fn the_last_spans_of_a_killed_server_are_a_loss_in_the_live_check_too() {
+    for (run, expected) in [("whole", "✓ holds"), ("stale", "✗ violated"), ("lost", "? unknown")] {
+        let spans = std::fs::read(format!("testdata/field/own-systems/killed-{run}.json")).unwrap();
+        let mut collector = Collector::run(causet("collect --max-delay 1h --property linearizable --model kv"));
+        assert!(matches!(collector.post("/v1/traces", "content-type: application/json\r\n", &spans), Some((200, ..))));
+
+        crate::signal("TERM", collector.process.id());
+        let notes = read_to_string(&mut collector.notes).unwrap();
+        collector.process.wait().unwrap();
+        assert!(notes.lines().last().is_some_and(|line| line.starts_with(expected)), "{run}: {notes}");
+    }
+}

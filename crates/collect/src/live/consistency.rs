@@ -10,10 +10,10 @@ use super::summary::CheckSummary;
 use crate::counters::Counters;
 use crate::journal::JournalKeeper;
 use crate::storage::tail::Tail;
-use causet_checkers::history::{Loss, OPEN, Period};
-use causet_checkers::models;
+use causet_checkers::history::{History, Loss, OPEN, Period};
 use causet_checkers::online::{Monitor, MonitorEvent, Reporter};
 use causet_checkers::properties::{self, TimeUse};
+use causet_checkers::{Promised, PromisedHistory, models};
 use causet_formats::json_value;
 use causet_pipeline::CheckOptions;
 use causet_pipeline::journal::wall_time;
@@ -24,6 +24,7 @@ use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
 use std::time::{Duration, Instant};
 
+const LINEARIZABLE: &str = "linearizable";
 /// Different errors to report.
 const ERRORS: usize = 20;
 /// Steps of one search, about half a second.
@@ -37,6 +38,8 @@ const WARNING_PERIOD: Duration = Duration::from_secs(60);
 pub(super) struct Consistency {
     monitor: Monitor<Reports>,
     options: CheckOptions,
+    /// Whether each operation is checked for the promise that it declares.
+    follows_promises: bool,
     began: Instant,
     /// The same in nanoseconds since 1970.
     pub(super) began_at: i64,
@@ -79,8 +82,24 @@ pub(super) struct Consistency {
     final_check: Option<FinalCheck>,
 }
 
+/// The operations of some spans that the monitor gets.
+#[derive(Default)]
+struct LivePart {
+    history: History,
+    /// The number of weak reads, which are not in it.
+    omitted: u64,
+    /// The number of reads and writes at weak levels, and of those among them that the final check can't judge either.
+    weak: u64,
+    never_checked: u64,
+}
+
 impl Consistency {
+    /// Without any property in `options`, operations are checked for their own promises, or else for the default.
     pub(super) fn new(options: &CheckOptions, delay: Duration, counters: &Arc<Counters>, began: Instant) -> Self {
+        let follows_promises = options.properties.is_empty();
+        let properties = if follows_promises { CheckOptions::default().properties } else { options.properties.clone() };
+        let options = &CheckOptions { properties, ..options.clone() };
+
         let reports = Reports(CheckOptions { steps: options.steps.or(Some(STEPS)), ..options.clone() });
         // Without real time, the order within each process relates the keys.
         let is_per_key = !reports.has_exact_clocks()
@@ -92,6 +111,7 @@ impl Consistency {
         Self {
             monitor,
             options: options.clone(),
+            follows_promises,
             began,
             began_at: wall_time(),
             delay,
@@ -137,11 +157,28 @@ impl Consistency {
 
         let extracted = self.extract(&tail.spans, Period { since, until: None }, self.began);
         if !extracted.is_sampled {
-            let history = extracted.history().recorded(extracted.recording());
+            let history = self.live_part(&extracted).history;
             self.has_resumed_keys =
                 self.monitor.resume(&history, |span| tail.spans.span(span as usize).id(), judged_until);
             self.add_circumstances(&tail.spans, &extracted, Duration::ZERO);
             self.notices.clear();
+        }
+    }
+
+    /// The monitor decides only linearizability. Of weaker levels, it needs the writes, whose values strong reads may return.
+    fn live_part(&self, extracted: &Extraction) -> LivePart {
+        let history = extracted.history().recorded(extracted.recording());
+        if !self.follows_promises || !history.declares_promises() {
+            return LivePart { history, ..LivePart::default() };
+        }
+
+        let promised = PromisedHistory::new(&history, self.options.model.as_deref(), &[LINEARIZABLE]);
+        let part = promised.part(Promised { model: None, property: LINEARIZABLE });
+        LivePart {
+            omitted: (history.len() - part.len()) as u64,
+            weak: promised.unchecked(|promised| promised.property == LINEARIZABLE),
+            never_checked: promised.unchecked(|_| true),
+            history: part,
         }
     }
 
@@ -195,7 +232,11 @@ impl Consistency {
         self.summary.has_batches |= extracted.has_batches;
         self.summary.is_sampled |= extracted.is_sampled;
 
-        let history = extracted.history().recorded(extracted.recording());
+        let LivePart { history, omitted, weak, never_checked } = self.live_part(&extracted);
+        Counters::add(&self.counters.unchecked_operations, omitted);
+        self.summary.omitted_reads += omitted;
+        self.summary.weak += weak;
+        self.summary.never_checked += never_checked;
         self.monitor.add(&history, |span| spans.span(span as usize).id(), now);
         if extracted.is_sampled && !self.options.lenient {
             self.monitor.miss(now);
@@ -254,7 +295,7 @@ impl Consistency {
 
         let journal = self.journal.get();
         let mut losses =
-            [&journal.losses[..], &self.sequences.gaps(), &self.numbers.losses(), self.unread.as_slice()].concat();
+            [&journal.losses[..], &self.sequences.losses(), &self.numbers.losses(), self.unread.as_slice()].concat();
         losses.extend(journal.loss_at_start(&self.early_activity));
         if !self.sees_whole_keys {
             losses.push(Loss { from: i64::MIN, until: OPEN, reason: Undecided::SeveralInstances.to_string().into() });
@@ -360,8 +401,8 @@ impl Consistency {
         }
 
         // A violation that stands has decided the run, and would be reported twice.
-        let is_needed =
-            (summary.left() > 0 || summary.needs_whole_run() && summary.unsettled == 0) && summary.violations == 0;
+        let has_left = summary.left() > 0 || summary.needs_whole_run() && summary.unsettled == 0;
+        let is_needed = (has_left || summary.weak > summary.never_checked) && summary.violations == 0;
         let Some(check) = self.final_check.take().filter(|_| is_needed) else { return summary };
 
         // A correct system that is watched for a while must not fail because of where the recording is cut. A run without any live
@@ -376,7 +417,7 @@ impl Consistency {
         });
         let losses = [self.losses(), Vec::from_iter(earlier)].concat();
 
-        match check.run(&self.options, &losses, self.shows_values) {
+        match check.run(&self.options, &losses, self.follows_promises, self.shows_values) {
             Ok(FinalVerdict::Holds) if has_resumed && summary.counts.undecided + summary.unsettled > 0 => {}
             Ok(FinalVerdict::Holds) if has_resumed => summary.settle(),
             Ok(FinalVerdict::Holds) => summary.settle_whole_run(),
@@ -387,6 +428,8 @@ impl Consistency {
                 publish(&report);
             }
             Ok(FinalVerdict::Violated(_)) => summary.undecided = Some(Undecided::CutOff),
+            // The weak levels are counted as unchecked already.
+            Err(_) if !has_left => {}
             Err(reason) => summary.undecided = Some(reason),
         }
         summary
@@ -411,9 +454,12 @@ mod tests {
     /// The verdicts if spans arrive one by one in this order, each with its second of call and its attributes.
     fn verdicts(set: &str, spans: &[(u64, Vec<(&str, &str)>)]) -> Vec<Answer> {
         let rules = rule_set(set).unwrap().iter().map(|text| Rule::new(text).unwrap()).collect();
-        let options = CheckOptions { rules: Arc::new(rules), ..CheckOptions::default() };
+        verdicts_with(&CheckOptions { rules: Arc::new(rules), ..CheckOptions::default() }, spans)
+    }
+
+    fn verdicts_with(options: &CheckOptions, spans: &[(u64, Vec<(&str, &str)>)]) -> Vec<Answer> {
         let (delay, begin) = (Duration::from_secs(10), Instant::now());
-        let mut checks = Consistency::new(&options, delay, &Arc::default(), begin);
+        let mut checks = Consistency::new(options, delay, &Arc::default(), begin);
         let mut reports = Vec::new();
         for second in 0..100 {
             let now = begin + delay + Duration::from_secs(second);
@@ -494,6 +540,25 @@ mod tests {
             assert_eq!(matches!(broken.undecided, Some(Undecided::CutOff)), is_cut_off);
         }
         assert!(matches!(queue_run("1", future, 1, true).undecided, Some(Undecided::MissedSpans)));
+    }
+
+    #[test]
+    fn without_a_property_only_what_is_promised_to_be_linearizable_is_checked_for_that() {
+        let span = |function, side, value, promise| {
+            vec![("causet.op.f", function), ("causet.op.key", "k"), (side, value), ("causet.op.promise", promise)]
+        };
+        let run = |options: &CheckOptions, write, read| {
+            let put = |value, promise| span("put", "causet.op.input", value, promise);
+            let stale = span("get", "causet.op.output", "1", read);
+            let spans = [put("1", LINEARIZABLE), put("2", write), stale, put("3", LINEARIZABLE)];
+            verdicts_with(options, &(1..).zip(spans).collect::<Vec<_>>())
+        };
+
+        let as_promised = CheckOptions { properties: Vec::new(), ..CheckOptions::default() };
+        assert_eq!(run(&as_promised, LINEARIZABLE, LINEARIZABLE), [Answer::Violated]);
+        assert_eq!(run(&as_promised, LINEARIZABLE, "eventual"), []);
+        assert_eq!(run(&as_promised, "eventual", LINEARIZABLE), []);
+        assert_eq!(run(&CheckOptions::default(), LINEARIZABLE, "eventual"), [Answer::Violated]);
     }
 
     #[test]

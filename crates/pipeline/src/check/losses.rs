@@ -36,8 +36,9 @@ impl Losses {
 
         let mut sequences = Sequences::default();
         sequences.add(spans, extraction);
-        losses.warn_of(&sequences.gaps(), period);
-        losses.periods.extend(sequences.gaps());
+        let of_events = sequences.losses();
+        losses.warn_of(&of_events, period);
+        losses.periods.extend(of_events);
 
         let files = spans.inputs().iter().map(Path::new).filter(|file| StoreName::of(file).is_some());
         for store in files.filter_map(Path::parent).collect::<BTreeSet<_>>() {

@@ -1,15 +1,10 @@
-//! The losses that spans themselves show, as far as they could have been operations: missing parents, and gaps in `causet.seq`.
+//! The missing parents that could have been operations, and when each process ran operations.
 
 use super::extraction::{Extraction, nanos};
 use crate::calls::Family;
-use crate::store::{Any, SpanStore, StoredSpan, Sym};
+use crate::store::{SpanStore, StoredSpan, Sym};
 use causet_checkers::history::Loss;
-use std::collections::{BTreeMap, BTreeSet};
-
-/// Beyond so many runs of consecutive events, the oldest gaps of a process are merged.
-const MAX_RUNS: usize = 256;
-/// Beyond so many processes, the one that has been silent for the longest time is forgotten.
-const MAX_LANES: usize = 4096;
+use std::collections::BTreeMap;
 
 /// A span that is missing although a child of it is there.
 #[doc(hidden)]
@@ -88,117 +83,5 @@ impl Activity {
     pub fn widen(&mut self, other: Self) {
         self.first = self.first.min(other.first);
         self.last = self.last.max(other.last);
-    }
-}
-
-/// The values of `causet.seq` that have arrived from each process, in any order.
-#[derive(Default)]
-#[doc(hidden)]
-pub struct Sequences {
-    lanes: BTreeMap<Lane, Vec<Run>>,
-    /// The service under which a process records its clients.
-    client_services: BTreeMap<Lane, String>,
-    /// The services that run operations.
-    carriers: BTreeSet<String>,
-}
-
-#[derive(Clone, PartialEq, Eq, PartialOrd, Ord)]
-struct Lane {
-    service: String,
-    instance: String,
-    incarnation: i64,
-}
-
-/// Events with consecutive numbers.
-#[derive(Clone, Copy)]
-struct Run {
-    first: i64,
-    last: i64,
-    from: i64,
-    until: i64,
-}
-
-impl Sequences {
-    /// Adds the events of some spans, given the operations among them.
-    pub fn add(&mut self, store: &SpanStore, extraction: &Extraction) {
-        let Some(sequence) = store.key("causet.seq") else { return };
-        let carriers: BTreeSet<Sym> = extraction.drafts.iter().map(|draft| store.span(draft.span).service()).collect();
-        self.carriers.extend(carriers.into_iter().map(|service| store.text(service).to_owned()));
-
-        let mut by_resource: BTreeMap<usize, Vec<Run>> = BTreeMap::new();
-        for span in store.iter() {
-            for event in span.events() {
-                if let Some((_, Any::Int(seq))) =
-                    store.attributes().pairs(event.attributes).find(|(key, _)| *key == sequence)
-                {
-                    let run = Run { first: seq, last: seq, from: nanos(event.time), until: nanos(event.time) };
-                    by_resource.entry(span.resource_id().index()).or_default().push(run);
-                }
-            }
-        }
-
-        let mut changed = BTreeSet::new();
-        for (at, runs) in by_resource {
-            let (service, instance) = store.resources()[at].process();
-            let [service, instance] = [service, instance].map(|name| store.text(name));
-
-            // Our servers record their clients' operations under a second service, but number all events together.
-            let server = service.strip_suffix("-client").filter(|_| !instance.is_empty());
-            let lane = Lane {
-                service: server.unwrap_or(service).to_owned(),
-                instance: instance.to_owned(),
-                incarnation: store.process_identities()[at].incarnation.unwrap_or(0),
-            };
-            if server.is_some() {
-                self.client_services.insert(lane.clone(), service.to_owned());
-            }
-            self.lanes.entry(lane.clone()).or_default().extend(runs);
-            changed.insert(lane);
-        }
-        changed.iter().for_each(|lane| join(self.lanes.get_mut(lane).expect("it was just filled")));
-
-        while self.lanes.len() > MAX_LANES {
-            let oldest = self.lanes.iter().min_by_key(|(_, runs)| runs.last().map(|run| run.until));
-            let Some(oldest) = oldest.map(|(lane, _)| lane.clone()) else { break };
-            self.lanes.remove(&oldest);
-            self.client_services.remove(&oldest);
-        }
-    }
-
-    fn runs_operations(&self, lane: &Lane) -> bool {
-        self.carriers.contains(&lane.service)
-            || self.client_services.get(lane).is_some_and(|service| self.carriers.contains(service))
-    }
-
-    /// The gaps in the processes of services that run operations.
-    pub fn gaps(&self) -> Vec<Loss> {
-        let mut gaps = Vec::new();
-        for (lane, runs) in self.lanes.iter().filter(|(lane, runs)| runs.len() > 1 && self.runs_operations(lane)) {
-            let process = if lane.instance.is_empty() { &lane.service } else { &lane.instance };
-            let reason: std::sync::Arc<str> = format!("{process} has a gap in `causet.seq`").into();
-            gaps.extend(runs.array_windows().map(|[before, after]| Loss {
-                from: before.until,
-                until: before.until.max(after.from.saturating_sub(1)),
-                reason: reason.clone(),
-            }));
-        }
-        gaps
-    }
-}
-
-/// Sorts runs, and joins those without a gap between them.
-fn join(runs: &mut Vec<Run>) {
-    runs.sort_unstable_by_key(|run| run.first);
-    runs.dedup_by(|next, run| {
-        let is_adjacent = next.first <= run.last.saturating_add(1);
-        if is_adjacent && next.last > run.last {
-            run.last = next.last;
-            run.until = next.until;
-        }
-        is_adjacent
-    });
-
-    if runs.len() > MAX_RUNS {
-        runs.drain(1..=runs.len() - MAX_RUNS);
     }
 }

@@ -6,6 +6,7 @@
 
 mod commands;
 mod database;
+mod declarations;
 mod extraction;
 mod losses;
 mod messaging;
@@ -15,17 +16,22 @@ mod processes;
 mod redis;
 mod rules;
 mod selection;
+mod sequences;
 mod servers;
 mod sets;
 mod strings;
 
 #[doc(hidden)]
+pub use declarations::SIMULATOR_SCOPE;
+#[doc(hidden)]
 pub use extraction::{Doubt, Extraction, Origin, Scope, Stream};
 #[doc(hidden)]
-pub use losses::{Activity, MissingParent, Sequences};
+pub use losses::{Activity, MissingParent};
 #[doc(hidden)]
 pub use numbering::CommandNumbers;
 pub use rules::{Rule, TEMPLATES};
+#[doc(hidden)]
+pub use sequences::Sequences;
 pub use sets::RuleText;
 pub use sets::{RULE_SETS, RuleSet, rule_set};
 
@@ -112,6 +118,7 @@ pub fn extraction(
         }
     }
     out.finish(store);
+    out.is_simulated = !out.drafts.is_empty() && out.drafts.iter().all(|it| declarations::is_simulated(store.span(it.span)));
     let sampling = Sampling::new(store);
     // Numbers show exactly what a sampler has dropped.
     let mut unnumbered =
@@ -188,6 +195,7 @@ struct Reader<'a> {
     thread: Option<Sym>,
     transaction: Option<Sym>,
     numbering: numbering::NumberKeys,
+    declarations: declarations::DeclarationKeys,
     framings: FramingKeys,
     /// See [`Scope::has_redis_model`].
     has_model: bool,
@@ -215,6 +223,7 @@ impl<'a> Reader<'a> {
             thread: key("thread.id"),
             transaction: key("causet.redis.transaction"),
             numbering: numbering::NumberKeys::new(store),
+            declarations: declarations::DeclarationKeys::new(store),
             has_model: scope.has_redis_model,
             framings: FramingKeys::new(store),
         }
