@@ -11,6 +11,7 @@ mod files;
 mod folders;
 mod http;
 mod joined_reads;
+mod levels;
 #[cfg(feature = "probe")]
 mod like_redis;
 mod members;

@@ -52,7 +52,9 @@ fn the_folder_of_a_run_is_checked_level_by_level_again() {
             results.flat_map(|result| ["property", "verdict", "operations"].map(|name| result[name].clone())).collect()
         };
         assert_eq!(checked(&out.run("check . --report json").exits(0).json()), checked(&report));
-        out.run("check . --clock-uncertainty 1ms").prints("need --property");
+        // The options of a check apply to each level.
+        out.run("check . --clock-uncertainty 1ms").exits(0);
+        out.run("check . --clock-uncertainty 1ms,nobody=1s").exits(2).says("has no process `nobody`");
     }
 }
 

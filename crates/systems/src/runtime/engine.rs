@@ -298,6 +298,11 @@ impl<'a> Engine<'a> {
             // No client makes more than one request in a microsecond.
             let last_number = self.last_number + self.env.started.elapsed().as_micros() as u64;
             self.host.set_option(Setup::LAST_NUMBER, last_number.to_string());
+            if self.host.is_up(client)
+                && let Some(tracer) = &mut self.env.tracer
+            {
+                tracer.end_session(client);
+            }
             self.dismiss(client);
             self.host.start(&mut self.env, client, DiskContents::default());
         }

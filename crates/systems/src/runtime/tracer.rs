@@ -60,8 +60,9 @@ pub(super) struct Tracer {
     released: Vec<u64>,
     /// By client: the span of its operation.
     operations: BTreeMap<NodeId, u64>,
-    /// By client: how many of its operations have no known outcome. After each, it is a new process of the history.
-    unknown: BTreeMap<NodeId, u32>,
+    /// By client: how many of its sessions have ended, by a new connection or by an unknown outcome. Each is a process of the
+    /// history, because guarantees such as `read-your-writes` hold only within one.
+    sessions: BTreeMap<NodeId, u32>,
     persists: VecDeque<(Barrier, u64)>,
     ended: Vec<Span>,
     swept: u64,
@@ -89,7 +90,7 @@ impl Tracer {
             current: 0,
             released: Vec::new(),
             operations: BTreeMap::new(),
-            unknown: BTreeMap::new(),
+            sessions: BTreeMap::new(),
             persists: VecDeque::new(),
             ended: Vec::new(),
             swept: 0,
@@ -227,8 +228,8 @@ impl Tracer {
         let is_modeled = !matches!(&*operation.function, "members" | STAT);
         let is_ours = caller.is_none_or(|caller| !caller.records_operation);
         let recorded = (self.is_complete() && is_ours && is_modeled).then(|| {
-            let (incarnation, unknown) = (self.lane >> SERVER_BITS, self.unknown.get(&client).unwrap_or(&0));
-            let process = format!("c{}.{incarnation}/{unknown}", client.0 - self.servers + 1);
+            let (incarnation, session) = (self.lane >> SERVER_BITS, self.sessions.get(&client).unwrap_or(&0));
+            let process = format!("c{}.{incarnation}/{session}", client.0 - self.servers + 1);
             Box::new((operation.clone(), process, Response::Unknown))
         });
         self.enter(operation.function.clone(), SpanRole::Client, parent, 0).operation = recorded;
@@ -305,9 +306,13 @@ impl Tracer {
             recorded.2 = if is_refused { Response::Fail } else { outcome.clone() };
         }
         if *outcome == Response::Unknown {
-            *self.unknown.entry(client).or_default() += 1;
+            self.end_session(client);
         }
         self.released.push(token);
+    }
+
+    pub(super) fn end_session(&mut self, client: NodeId) {
+        *self.sessions.entry(client).or_default() += 1;
     }
 
     /// Hands the spans that have ended to the exporter.
