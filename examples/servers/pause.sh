@@ -12,7 +12,7 @@ sleep 1
 cluster=n1=127.0.0.1:23001,n2=127.0.0.1:23002,n3=127.0.0.1:23003
 for n in 1 2 3; do
   causet serve raft --id n$n --cluster $cluster --data data/n$n --listen 127.0.0.1:2338$n \
-    --otlp http://127.0.0.1:23318 >n$n.log 2>&1 &
+    --otlp http://127.0.0.1:23318 "$@" >n$n.log 2>&1 &
   servers="$servers $!"
   echo $! >n$n.pid
 done
