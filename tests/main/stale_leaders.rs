@@ -24,7 +24,7 @@ fn exact(kind: &str, ms: u64, id: u64, peer: Option<u64>) -> Value {
     event(kind, ms, &pairs)
 }
 
-fn span(node: &str, id: u64, kind: u8, ms: Range<u64>, events: Vec<Value>) -> String {
+fn span(node: &str, id: u64, kind: u8, ms: Range<u64>, events: &[Value]) -> String {
     let mut span = json!({
         "traceId": format!("{:032x}", id.min(READ)), "spanId": format!("{id:016x}"), "name": "read", "kind": kind,
         "startTimeUnixNano": nanoseconds(ms.start), "endTimeUnixNano": nanoseconds(ms.end), "events": events,
@@ -39,8 +39,7 @@ fn span(node: &str, id: u64, kind: u8, ms: Range<u64>, events: Vec<Value>) -> St
 }
 
 fn is_accused(read: &[String]) -> bool {
-    let elected =
-        |node, term, ms| span(node, term, 1, ms..ms + 1, vec![event("elected", ms, &[("term", json!(term))])]);
+    let elected = |node, term, ms| span(node, term, 1, ms..ms + 1, &[event("elected", ms, &[("term", json!(term))])]);
     let spans = elected(OLD_LEADER, 1, 100) + &elected(NEW_LEADER, 2, 1000) + &read.concat();
     Desk::with(&[("spans.jsonl", spans)])
         .run("analyze spans.jsonl --json")
@@ -53,19 +52,19 @@ fn is_accused(read: &[String]) -> bool {
 fn exact_events_tell_whose_response_ended_the_read() {
     // Both leaders handle the read in time, the old one last. 99 is a send that is missing.
     for (response, expected) in [(22, true), (12, false), (99, false)] {
-        let client = vec![
+        let client = [
             exact("invoke", 2000, 31, None),
             exact("send", 2000, 32, None),
             exact("send", 2200, 33, None),
             exact("receive", 2210, 34, Some(response)),
             exact("complete", 2210, 35, None),
         ];
-        let new = vec![exact("receive", 2201, 11, Some(33)), exact("send", 2207, 12, None)];
-        let old = vec![exact("receive", 2205, 21, Some(32)), exact("send", 2208, 22, None)];
+        let new = [exact("receive", 2201, 11, Some(33)), exact("send", 2207, 12, None)];
+        let old = [exact("receive", 2205, 21, Some(32)), exact("send", 2208, 22, None)];
         let read = [
-            span("c1", READ, CLIENT, 2000..2210, client),
-            span(NEW_LEADER, 4, SERVER, 2201..2207, new),
-            span(OLD_LEADER, 5, SERVER, 2205..2208, old),
+            span("c1", READ, CLIENT, 2000..2210, &client),
+            span(NEW_LEADER, 4, SERVER, 2201..2207, &new),
+            span(OLD_LEADER, 5, SERVER, 2205..2208, &old),
         ];
         assert_eq!(is_accused(&read), expected, "{response}");
     }
@@ -76,9 +75,9 @@ fn without_them_no_other_server_may_have_answered() {
     for (old, new, expected) in
         [(2205, None, true), (2205, Some(4000), true), (4000, Some(2201), false), (2205, Some(2201), false)]
     {
-        let mut read = vec![span("c1", READ, CLIENT, 2000..2210, Vec::new())];
-        read.push(span(OLD_LEADER, 5, SERVER, old..old + 2, Vec::new()));
-        read.extend(new.map(|new| span(NEW_LEADER, 4, SERVER, new..new + 2, Vec::new())));
+        let mut read = vec![span("c1", READ, CLIENT, 2000..2210, &[])];
+        read.push(span(OLD_LEADER, 5, SERVER, old..old + 2, &[]));
+        read.extend(new.map(|new| span(NEW_LEADER, 4, SERVER, new..new + 2, &[])));
         assert_eq!(is_accused(&read), expected, "{old} and {new:?}");
     }
 }

@@ -41,10 +41,10 @@ pub use clocks::span_clocks::{ServiceClocks, SpanDisagreement, SpanDisagreements
 pub use clocks::span_order::SpanOrder;
 pub use compare::{At, Comparer};
 pub use diagnose::{Diagnosis, TraceProblem};
+pub(crate) use exact::{Dangling, DanglingReferences};
 pub use exact::{
     Disagreement, ExactEdge, ExactEdges, ExactEvent, ExactKind, ExactOrder, Id, Lane, UnknownPairs, disagreements,
 };
-pub(crate) use exact::{Dangling, DanglingReferences};
 pub use graph::outline::CausalOutline;
 pub use graph::relation::{RelationAnswer, RestsOn};
 pub use graph::{CausalGraph, EdgeKind, EventId, EventKind};
