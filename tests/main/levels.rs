@@ -55,7 +55,11 @@ fn each_read_is_judged_by_its_own_promise() {
 
     for (reads, code, text) in [
         (vec![(2, strong()), (1, weak())], 0, "sequential kv"),
-        (vec![(1, weak())], 0, "sequential kv"),
+        (vec![(1, weak()), (1, weak())], 0, "4 operations checked by their own `promise`"),
+        (vec![(2, strong()), (1, weak())], 0, "4 operations checked by their own `promise`"),
+        (vec![(1, eventual()), (2, eventual()), (2, json!({"final": true}))], 0, "2 operations at a weak level"),
+        (vec![(2, last()), (1, json!({"promise": "eventual", "final": "true"}))], 1, "eventual kv"),
+        (vec![(2, last()), (2, last()), (1, eventual())], 1, "eventual kv"),
         (vec![(1, strong()), (1, weak())], 1, "linearizable kv"),
         (vec![(2, strong()), (1, eventual()), (2, eventual())], 0, "2 operations at a weak level not checked"),
         (vec![(2, strong()), (1, json!({"promise": "none"}))], 0, "1 operation at a weak level not checked"),
@@ -103,6 +107,31 @@ fn a_misspelled_promise_excuses_nothing() {
     let desk = recorded(&[(1, json!({"promise": "sequental"}))]);
     desk.run("check history.jsonl").exits(1).says("`promise`");
     desk.run("check spans.json").exits(3).says_all(&["causet.op.promise", "`sequential`"]);
+
+    let beside_a_valid_one = recorded(&[(1, json!({"promise": "sequential"})), (1, json!({"promise": "sequental"}))]);
+    beside_a_valid_one.run("check history.jsonl").exits(3).says_all(&["line 4", "`sequential`"]);
+}
+
+#[test]
+fn an_excerpt_of_a_simulated_run_starts_in_an_unknown_state() {
+    let read = json!({"process": "c1", "f": "get", "key": "k", "output": 7, "call": 1001, "return": 1008});
+    let mut request = export(&[("service.name", json!("raft-client"))], &[as_span(1, &read)]);
+    request["resourceSpans"][0]["scopeSpans"][0]["scope"] = json!({"name": "causet-sim"});
+    Desk::with(&[("excerpt.json", request.to_string())]).run("check excerpt.json").exits(0);
+}
+
+#[test]
+fn operations_without_a_promise_keep_their_own_model() {
+    let set = |function: &str, side: &str, value: Value, call: i64| {
+        let promise = ["g-set:read-your-writes", "g-set:monotonic-reads"];
+        json!({"process": "s", "f": function, "key": "set", side: value, "call": call, "return": call + 1, "promise": promise})
+    };
+    for (found, code) in [(2, 0), (1, 1)] {
+        let mut all = operations(&[(found, json!({}))]);
+        all.extend([set("add", "input", json!(1), 9000), set("read", "output", json!([1]), 9100)]);
+        let desk = Desk::with(&[("history.jsonl", all.iter().map(|line| format!("{line}\n")).collect::<String>())]);
+        desk.run("check history.jsonl").exits(code).says_all(&["linearizable kv", "monotonic-reads g-set"]);
+    }
 }
 
 #[test]

@@ -96,7 +96,7 @@ fn paced_transfers_of_many_pieces_survive_faults() {
 fn bytes(experiment: &Experiment) -> Vec<u8> {
     let (run, judgement) = lab::perform(experiment, Recording::Full, Shrink::Off);
     let mut bytes = Vec::new();
-    files::write_history(&run.observed.performed, experiment.cluster(), &mut bytes).unwrap();
+    files::write_history_of(experiment, &run, &mut bytes).unwrap();
     files::write_truth(experiment, &run, &judgement, &mut bytes).unwrap();
     formats::by_id("otlp-json").unwrap().write_spans(&traces(experiment, &run), &mut bytes).unwrap();
     bytes.extend(files::run_file(experiment).into_bytes());

@@ -30,7 +30,9 @@ impl<'a> Declaration<'a> {
             match word(name) {
                 Some(Self::LEVEL) => declaration.level = word(value),
                 Some(Self::PROMISE) => declaration.promise = word(value).filter(|text| !text.is_empty()),
-                Some(Self::FINAL) => declaration.is_final = value.as_bool() == Some(true),
+                Some(Self::FINAL) => {
+                    declaration.is_final = value.as_bool() == Some(true) || word(value) == Some("true")
+                }
                 _ => {}
             }
         }

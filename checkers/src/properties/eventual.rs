@@ -18,7 +18,7 @@ pub(super) static ENTRY: PropertyEntry = PropertyEntry {
     id: "eventual",
     summary: "after the last write, all processes end up reading the same",
     documentation: "Compares the last read of each process after the last write of the key has returned: all of them must \
-        return the same, and none may lack an acknowledged update. Let every process (on every replica) read each key at the end of a test, after a pause that is \
+        return the same, and none may lack an acknowledged update, although any write of a register may win. Let every process (on every replica) read each key at the end of a test, after a pause that is \
         long enough for replication; otherwise the result is unknown, or shows only that replication takes longer than the \
         pause. It works for every model that has operations which only read.",
     time: TimeUse::Duration,
@@ -85,12 +85,13 @@ fn decide(subject: &Subject<'_>, object: &Object, budget: &Budget) -> Verdict {
     let class = |op: u32| reads.binary_search(&op).map(|at| classes[at]);
     // If the recording marks its final reads, an earlier one may be from a process that ended before the pause.
     let is_final = |op: u32| history.declaration(op as usize).is_final;
-    let has_marks = reads.iter().any(|&op| is_final(op));
+    let last_mark = reads.iter().filter(|&&op| is_final(op)).map(|&op| history.operation(op).call).max();
     // By function and input: the last read of each process.
     let mut last: BTreeMap<(u32, &Value), BTreeMap<u32, u32>> = BTreeMap::new();
     for &op in &reads {
         let operation = history.operation(op);
-        if operation.status == Status::Ok && operation.call > last_write && (is_final(op) || !has_marks) {
+        let is_after_pause = is_final(op) || Some(operation.call) > last_mark;
+        if operation.status == Status::Ok && operation.call > last_write && is_after_pause {
             let known = last.entry((operation.function, &operation.input)).or_default();
             let latest = known.entry(operation.process).or_insert(op);
             if history.operation(*latest).call <= operation.call {

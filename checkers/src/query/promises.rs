@@ -113,24 +113,34 @@ impl<'a> PromisedHistory<'a> {
         let mut keys_with_final_reads = BTreeSet::new();
         for index in 0..history.len() + history.failed() {
             let Declaration { promise, is_final, .. } = history.declaration(index);
-            promises.entry(promise).or_insert_with(|| {
+            let own: &Vec<Promised> = promises.entry(promise).or_insert_with(|| {
                 let declared = promise.and_then(|text| Promised::parse(text).ok());
                 declared.unwrap_or_else(|| default.iter().filter_map(|id| Promised::parse_one(id).ok()).collect())
             });
-            if is_final {
+            if is_final && own.iter().any(|promised| promised.property == EVENTUAL) {
                 keys_with_final_reads.insert(&history.operation(index as u32).key);
             }
         }
 
         let given = model.and_then(models::find).map(|entry| entry.id);
-        let declared: BTreeSet<&str> = promises.values().flatten().filter_map(|promised| promised.model).collect();
-        let only_declared = declared.first().copied().filter(|_| declared.len() == 1);
-        let model =
-            given.or(only_declared).or_else(|| Some(infer::model(history, Options(&[]), &Stop::default()).ok()?.id));
-        for promised in promises.values_mut().flatten() {
-            promised.model = given.or(promised.model).or(model);
+        let mut promised = Self { history, promises, model: given, keys_with_final_reads };
+        promised.model = given.or_else(|| promised.model_of_the_rest());
+        for each in promised.promises.values_mut().flatten() {
+            each.model = given.or(each.model).or(promised.model);
         }
-        Self { history, promises, model, keys_with_final_reads }
+        promised
+    }
+
+    /// The model of the operations whose promise names none: a declared one that has them all, or else the inferred one.
+    fn model_of_the_rest(&self) -> Option<&'static str> {
+        let lacks_model = |index| self.promises_of(index).iter().all(|promised| promised.model.is_none());
+        let rest = self.history.select(|index| if lacks_model(index) { Selected::Whole } else { Selected::Omitted });
+
+        let mut declared = self.promises.values().flatten().filter(|promised| promised.model.is_some());
+        match declared.find(|promised| rest.functions().iter().all(|function| promised.has_function(function))) {
+            Some(promised) => promised.model,
+            None => infer::model(&rest, Options(&[]), &Stop::default()).ok().map(|entry| entry.id),
+        }
     }
 
     /// What can be checked, in the order of the registry of properties.

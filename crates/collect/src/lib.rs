@@ -76,7 +76,7 @@ pub struct CollectOptions {
     pub tls: Option<TlsOptions>,
     /// Other instances that share the load.
     pub cluster: Option<ClusterOptions>,
-    /// What to check the operations in spans for.
+    /// What to check the operations in spans for. A check without any property takes the promise that each operation declares.
     pub checks: Vec<CheckOptions>,
     /// Thresholds of the detectors.
     pub thresholds: Settings,

@@ -4,7 +4,7 @@ use crate::cli::output::print;
 use crate::formats::input::IgnoreRules;
 use crate::formats::proposed_mapping;
 use crate::pipeline::plan::Plan;
-use crate::pipeline::presence::Operations;
+use crate::pipeline::presence::OperationsInTraces;
 use crate::pipeline::{kept, presence};
 use causet_gate::config::{self, FILE_NAME, TEMPLATE};
 use causet_report::outcome::{Gate, InputError};
@@ -80,7 +80,7 @@ fn check_of(traces: &str) -> String {
         return String::new();
     }
 
-    let Operations { are_in_spans, histories } = Operations::in_input(traces);
+    let OperationsInTraces { are_in_spans, histories } = OperationsInTraces::in_input(traces);
     let inputs = match (are_in_spans, &histories[..]) {
         (false, []) => return String::new(),
         (true, []) => String::new(),

@@ -427,9 +427,9 @@ impl Consistency {
                 summary.assumes_all_spans = may_be_cut_off;
                 publish(&report);
             }
+            // Only weak levels were left, which are counted as unchecked already.
+            Ok(FinalVerdict::Violated(_)) | Err(_) if !has_left => {}
             Ok(FinalVerdict::Violated(_)) => summary.undecided = Some(Undecided::CutOff),
-            // The weak levels are counted as unchecked already.
-            Err(_) if !has_left => {}
             Err(reason) => summary.undecided = Some(reason),
         }
         summary

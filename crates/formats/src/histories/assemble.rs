@@ -45,7 +45,7 @@ impl Assembly {
         let record = record.map(|record| embedded::opened(record, &self.holders));
         let fields = match record.as_deref() {
             Ok(Value::Map(pairs)) if self.tables.is_literal => other_fields(pairs),
-            Ok(Value::Map(pairs)) => self.mapper.unused.inventory.read_declaration(pairs),
+            Ok(Value::Map(pairs)) => self.mapper.unused.inventory.read_declaration(at, pairs),
             _ => Value::Nil,
         };
         self.tables.set_fields(&fields);

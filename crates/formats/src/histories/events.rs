@@ -91,7 +91,7 @@ impl Events {
 
     /// Notes the further fields of a record, and returns those that are to be kept beside its operation.
     pub(super) fn kept_fields(&mut self, at: At, record: &[(Value, Value)]) -> Value {
-        let fields = if self.is_literal { other_fields(record) } else { self.inventory.read_declaration(record) };
+        let fields = if self.is_literal { other_fields(record) } else { self.inventory.read_declaration(at, record) };
         self.inventory.note_jepsen(at, record);
         fields
     }

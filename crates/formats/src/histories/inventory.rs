@@ -32,8 +32,10 @@ pub(super) struct Inventory {
     /// Whether Jepsen wrote the history, so that an error only describes a `fail` or an `info`.
     pub(super) is_jepsen: bool,
     fields: BTreeMap<String, Sighting>,
-    /// Whether the present record has a valid `promise`, which gives its `level` and `final` a meaning too.
-    has_promise: bool,
+    /// Whether any record has a valid `promise`, which gives `level` and `final` a meaning in all of them.
+    has_promises: bool,
+    /// Whether the present record has one.
+    is_promised: bool,
 }
 
 impl Inventory {
@@ -61,18 +63,22 @@ impl Inventory {
 
     /// The fields of the next record that declare its level. A `promise` that names no property remains unread.
     #[inline]
-    pub(super) fn read_declaration(&mut self, record: &[(Value, Value)]) -> Value {
+    pub(super) fn read_declaration(&mut self, at: At, record: &[(Value, Value)]) -> Value {
         let declaration = Declaration::in_record(record);
-        let is_read = |text: &&str| Promised::parse(text).is_ok() && !self.is_ignored(Declaration::PROMISE);
-        let promise = declaration.promise.filter(is_read);
+        let listed = declaration.promise.is_none().then(|| listed_promise(record)).flatten();
+        let text = declaration.promise.or(listed.as_deref()).filter(|_| !self.is_ignored(Declaration::PROMISE));
+        let parsed = text.map(Promised::parse);
 
-        self.has_promise = promise.is_some();
-        Declaration { promise, is_final: declaration.is_final && self.has_promise, ..declaration }.to_fields()
+        self.is_promised = matches!(parsed, Some(Ok(_)));
+        self.has_promises |= self.is_promised;
+        if let Some(Err(error)) = parsed {
+            self.advise(at, Declaration::PROMISE, || format!("# {error}"));
+        }
+        Declaration { promise: text.filter(|_| self.is_promised), ..declaration }.to_fields()
     }
 
     pub(super) fn is_excused(&self, path: &str) -> bool {
-        let is_declared = matches!(path, Declaration::LEVEL | Declaration::PROMISE | Declaration::FINAL);
-        self.has_promise && is_declared || self.is_ignored(path)
+        self.is_promised && path == Declaration::PROMISE || self.is_ignored(path)
     }
 
     fn is_ignored(&self, path: &str) -> bool {
@@ -152,12 +158,15 @@ impl Inventory {
 
     /// The fields, the most alarming first. `key` are the paths of the key; `None` for Jepsen's operation maps.
     pub(super) fn finish(&self, suspects: &Suspects, key: Option<&[String]>, has_rows: bool) -> Vec<UnreadField> {
-        let mut fields: Vec<_> =
-            self.fields.iter().map(|(path, sighting)| (suspects.doubt(path), path, sighting)).collect();
+        let is_declared = |path: &str| self.has_promises && matches!(path, Declaration::LEVEL | Declaration::FINAL);
+        let unread = self.fields.iter().filter(|(path, _)| !is_declared(path));
+        let mut fields: Vec<_> = unread.map(|(path, sighting)| (suspects.doubt(path), path, sighting)).collect();
         fields.order_by_key(|(doubt, ..)| (doubt.is_none(), doubt.map(|(class, _)| class)));
         let field = |(doubt, path, sighting): (Option<(_, At)>, &String, &Sighting)| {
             let kind = match (doubt, &sighting.guess) {
                 (Some(_), _) => UnreadKind::Suspect,
+                // Beside valid promises, this one is misspelled, and its operation may be a weak one.
+                _ if self.has_promises && path == Declaration::PROMISE => UnreadKind::Suspect,
                 (None, Some(_)) => UnreadKind::Guessed,
                 (None, None) => UnreadKind::Plain,
             };
@@ -168,6 +177,14 @@ impl Inventory {
         };
         fields.into_iter().map(field).collect()
     }
+}
+
+/// A `promise` that is a list of names, as one text.
+fn listed_promise(record: &[(Value, Value)]) -> Option<String> {
+    let is_named = |name: &Value| name.as_str().map(|name| name.trim_start_matches(':')) == Some(Declaration::PROMISE);
+    let (_, list) = record.iter().find(|(name, value)| value.as_list().is_some() && is_named(name))?;
+    let names = list.as_list()?.iter().map(|name| Some(name.as_str()?.trim_start_matches(':')));
+    Some(names.collect::<Option<Vec<_>>>()?.join(","))
 }
 
 /// Whether an operation selects a range of keys.

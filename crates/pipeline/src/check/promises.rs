@@ -45,14 +45,19 @@ impl CheckOptions {
 
         let has_parts = !parts.is_empty();
         add_parts(parts, report);
-        if !has_parts {
+        if has_parts {
+            let unchecked = promised.unchecked(|_| true);
+            let checked = counted(history.len() as u64 - unchecked, "operation");
+            let text = format!("{checked} checked by their own `promise`; beside a stronger one, a write is pending");
+            report.remark(source.input, RemarkKind::Assumption, [text]);
+
+            let text = format!("{} at a weak level not checked", counted(unchecked, "operation"));
+            let caveat = (unchecked > 0).then_some(Caveat { cause: CaveatCause::UncheckedLevel, text });
+            report.add_caveats(source.input, RemarkKind::Assumption, Vec::from_iter(caveat));
+        } else {
             let about = Circumstances { property: "promise", ..self.circumstances(source) };
             let cause = Some(Unknown::new("missing-data", NOTHING_TO_CHECK));
             self.add(vec![CheckResult::unchecked(history, Answer::Unknown, cause, &about)], report);
-        } else if let count @ 1.. = promised.unchecked(|_| true) {
-            let text = format!("{} at a weak level not checked", counted(count, "operation"));
-            let caveat = Caveat { cause: CaveatCause::UncheckedLevel, text };
-            report.add_caveats(source.input, RemarkKind::Assumption, vec![caveat]);
         }
 
         let checked = Checked { history, carrier: source.spans, how: CheckedAs::from_known_start(), first_result };

@@ -50,14 +50,14 @@ pub fn may_be_history(path: &Path, context: &Context) -> bool {
 
 /// Where an input of traces has operations, which a gate must check.
 #[derive(Default)]
-pub struct Operations {
+pub struct OperationsInTraces {
     /// Whether any span has `causet.op.f`.
     pub are_in_spans: bool,
     /// The paths of the histories among the traces.
     pub histories: Vec<String>,
 }
 
-impl Operations {
+impl OperationsInTraces {
     /// Reads a path or a glob piece by piece, because it may exceed the memory.
     pub fn in_input(input: &str) -> Self {
         let places = existing(&[input.to_owned()], &IgnoreRules::default());

@@ -1,9 +1,10 @@
-//! Reads `causet.op.level`, `causet.op.promise` and `causet.op.final`: the consistency that an operation asked for.
+//! What spans declare about their operations: the consistency that each asked for, and whether the recording has the start.
 
-use super::{find, text};
-use crate::store::{SpanStore, StoredSpan, Sym};
+use super::{Draft, find, text};
+use crate::store::{Any, SpanStore, StoredSpan, Sym};
 use causet_checkers::history::{Declaration, Value};
 use causet_checkers::{PromiseError, Promised};
+use std::collections::BTreeSet;
 
 /// The instrumentation scope of the simulator's spans.
 pub const SIMULATOR_SCOPE: &str = "causet-sim";
@@ -38,6 +39,21 @@ impl DeclarationKeys {
     }
 }
 
-pub(super) fn is_simulated(span: StoredSpan<'_>) -> bool {
-    span.store().text(span.scope().name) == SIMULATOR_SCOPE
+/// Whether all operations are from the simulator, and the recording has the first event of each of their clients.
+pub(super) fn have_simulated_start(store: &SpanStore, drafts: &[Draft]) -> bool {
+    let mut clients = BTreeSet::new();
+    for span in drafts.iter().map(|draft| store.span(draft.span)) {
+        if store.text(span.scope().name) != SIMULATOR_SCOPE {
+            return false;
+        }
+        clients.insert(span.resource_id().index());
+    }
+    let Some(sequence) = store.key("causet.seq").filter(|_| !clients.is_empty()) else { return false };
+
+    for span in store.iter() {
+        if span.events().any(|event| matches!(store.attributes().find(event.attributes, sequence), Some(Any::Int(1)))) {
+            clients.remove(&span.resource_id().index());
+        }
+    }
+    clients.is_empty()
 }

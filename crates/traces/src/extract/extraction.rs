@@ -130,8 +130,8 @@ pub struct Extraction {
     pub flushes: Vec<Flush>,
     /// Whether a command has `causet.private`.
     pub has_private_values: bool,
-    /// Whether all operations are from the simulator, whose recording begins with the system.
-    pub is_simulated: bool,
+    /// Whether all operations are from the simulator, and recorded from the start of its run.
+    pub has_simulated_start: bool,
     /// By span: the fields that declare the level of its operation.
     pub(super) declarations: BTreeMap<usize, Value>,
 }

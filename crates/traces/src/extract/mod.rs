@@ -118,7 +118,7 @@ pub fn extraction(
         }
     }
     out.finish(store);
-    out.is_simulated = !out.drafts.is_empty() && out.drafts.iter().all(|it| declarations::is_simulated(store.span(it.span)));
+    out.has_simulated_start = declarations::have_simulated_start(store, &out.drafts);
     let sampling = Sampling::new(store);
     // Numbers show exactly what a sampler has dropped.
     let mut unnumbered =
