@@ -40,7 +40,7 @@ pub(in crate::cli) const ALL: [Registry; 11] = [
     Registry { id: "properties", pages: || properties().map(|entry| page(&entry, "")).collect() },
     Registry { id: "systems", pages: || algorithms::ALL.iter().map(|system| system_page(system.about())).collect() },
     Registry { id: "mutants", pages: || mutants().map(|(system, mutant)| mutant_page(system, mutant)).collect() },
-    Registry { id: "faults", pages: || faults::ALL.iter().map(|fault| fault_page(fault)).collect() },
+    Registry { id: "faults", pages: || faults::known().map(fault_page).collect() },
     Registry { id: "detectors", pages: || detect::ALL.iter().map(detector_page).collect() },
     Registry {
         id: "rankers",

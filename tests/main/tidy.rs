@@ -153,7 +153,7 @@ fn entries_have_documentation_and_distinct_names() {
     let formats = causet::formats::ALL.iter().map(|format| format.entry);
     let detectors = causet::detect::ALL.iter().map(|detector| detector.entry);
     let reports = causet::report::ALL.iter().map(|renderer| renderer.entry);
-    let faults = causet::sim::faults::ALL.iter().map(|fault| fault.entry);
+    let faults = causet::sim::faults::known().map(|fault| fault.entry);
     let registries = [formats.collect::<Vec<_>>(), detectors.collect(), reports.collect(), faults.collect()];
     for entries in &registries {
         for entry in entries {

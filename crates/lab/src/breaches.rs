@@ -67,6 +67,9 @@ fn breach_behind<'r>(record: &'r Recorder, why: &Why) -> Option<&'r Breach> {
 /// The mechanism that an invariant rules out by its definition. Many mistakes can violate the others, such as `agreement`.
 fn mechanism(record: &Recorder, breach: &Breach) -> Mechanism {
     match breach.broken.invariant {
+        // The invariants of a user's program are a type of report and a name. Only the type has a known meaning.
+        name if name.starts_with("recovered ") => Mechanism::LostInRestart,
+        name if name.starts_with("agree ") || name.starts_with("progress ") => Mechanism::Unknown,
         _ if breach.against.is_some() && event(record, breach.event).kind == RecordedKind::Start => {
             Mechanism::LostInRestart
         }

@@ -2,7 +2,6 @@
 
 use crate::node::{Cluster, Mutant, Random, System, Workload};
 use crate::programs;
-use crate::registry::no_such;
 use crate::sim::faults::{self, Fault};
 use crate::sim::{LONGEST, Load, PlannedOperation, Recording, SECOND, Schedule, SimConfig, ambushes, dense};
 
@@ -73,57 +72,6 @@ pub enum FaultStyle {
     Dense,
 }
 
-/// The kinds of faults of a text, and those that aim at a role.
-pub type AimedFaults = (FaultChoice, Vec<(&'static str, String)>);
-
-/// Parses `partition,drop=0.3,crash@leader`, `all` or `none`. `beyond` allows faults that the system does not tolerate.
-///
-/// # Errors
-/// A message with the problem and the valid alternatives.
-pub fn fault_choice(text: &str, system: &dyn System, beyond: bool) -> Result<AimedFaults, String> {
-    let about = system.about();
-    let tolerated = |fault: &&'static Fault| about.tolerates.contains(&fault.entry.id);
-    if text == "none" {
-        return Ok((FaultChoice::Kinds(Vec::new()), Vec::new()));
-    }
-    if text == "all" {
-        let all = faults::ALL.iter().copied().filter(|fault| beyond || tolerated(fault));
-        return Ok((FaultChoice::Kinds(all.map(|fault| (fault, fault.knob.default)).collect()), Vec::new()));
-    }
-    let (mut kinds, mut aims) = (Chosen::new(), Vec::new());
-    for part in text.split(',').map(str::trim).filter(|part| !part.is_empty()) {
-        let (id, value) = part.split_once('=').map_or((part, None), |(id, value)| (id, Some(value)));
-        let (id, role) = id.split_once('@').map_or((id, None), |(id, role)| (id, Some(role)));
-        let fault = faults::by_id(id).ok_or_else(|| {
-            no_such("fault", id, ["all", "none"].into_iter().chain(faults::ALL.iter().map(|fault| fault.entry.id)))
-        })?;
-        if !beyond && !tolerated(&fault) {
-            return Err(format!(
-                "{} does not tolerate `{id}`; it tolerates {}. Use --beyond to inject it anyway",
-                about.entry.id,
-                about.tolerates.join(", ")
-            ));
-        }
-        let knob = fault.knob;
-        let amount = match value {
-            None => knob.default,
-            Some(value) => {
-                let (low, high) = knob.range;
-                let amount = value.parse().ok().filter(|amount| (low..=high).contains(amount));
-                amount.ok_or_else(|| format!("{id}={value}: expected {}, from {low} to {high}", knob.meaning))?
-            }
-        };
-        if kinds.iter().all(|(known, _)| known.entry.id != id) {
-            kinds.push((fault, amount));
-        }
-        if let Some(role) = role {
-            about.check_role(role)?;
-            aims.push((fault.entry.id, role.to_owned()));
-        }
-    }
-    Ok((FaultChoice::Kinds(kinds), aims))
-}
-
 /// Converts a duration in which faults may be active, and checks its limit.
 ///
 /// # Errors
@@ -153,20 +101,38 @@ impl Experiment {
             aims: Vec::new(),
             options: Vec::new(),
         };
-        match system.command() {
-            // Each step of a program is a round trip to another process.
-            Some(_) => Self { operations: 300, keys: 3, active_ns: 5 * SECOND, ..usual },
-            None => usual,
-        }
+        if system.has_slow_steps() { Self { operations: 300, keys: 3, active_ns: 5 * SECOND, ..usual } } else { usual }
     }
 
     /// The kinds of faults for this seed.
     pub fn kinds(&self) -> Chosen {
-        match &self.faults {
+        let mut kinds = match &self.faults {
             FaultChoice::Kinds(kinds) | FaultChoice::Drawn(kinds, _) => kinds.clone(),
             FaultChoice::Swarm => swarm(self.system, self.seed),
             FaultChoice::Windows(..) => Vec::new(),
+        };
+        kinds.retain(|(fault, _)| !self.links_exclude(fault));
+        kinds
+    }
+
+    /// Whether the links of this run rule out a kind of fault.
+    pub(super) fn links_exclude(&self, fault: &Fault) -> bool {
+        matches!(fault.entry.id, "duplicate" | "reorder") && self.system.has_fifo_links(&self.options)
+    }
+
+    /// The number of servers below which a kind of fault can't have an effect on this system.
+    #[doc(hidden)]
+    pub fn fewest_servers(&self, fault: &str) -> u16 {
+        match fault {
+            "duplicate" if !self.system.recognizes_repeated_requests() => 2,
+            _ => faults::fewest_servers(fault),
         }
+    }
+
+    /// Whether the cluster is too small for a kind of fault. Seeds draw it all the same, but reports omit it.
+    #[doc(hidden)]
+    pub fn is_too_small_for(&self, fault: &str) -> bool {
+        self.cluster().servers < self.fewest_servers(fault)
     }
 
     /// The nodes of the run, with spare servers if the membership may change.
@@ -204,7 +170,7 @@ impl Experiment {
             }
             _ => {}
         }
-        if self.system.command().is_some() {
+        if self.system.has_slow_steps() {
             programs::stall_disks(&mut schedule, self.seed);
         }
         schedule
@@ -242,7 +208,7 @@ pub(super) fn swarm(system: &dyn System, seed: u64) -> Chosen {
         faults::ALL.iter().filter(|fault| usual(fault.entry.id)).map(|fault| (*fault, fault.knob.default)).collect();
     random.shuffle(&mut kinds);
     kinds.truncate(random.between(1, 4) as usize);
-    if system.command().is_some() {
+    if system.has_slow_steps() {
         kinds.extend(programs::frequent_faults(seed).map(|fault| (fault, fault.knob.default)));
     }
     kinds

@@ -140,7 +140,8 @@ pub fn write_truth(experiment: &Experiment, run: &Run, judgement: &Judgement, to
 
 /// The periods in which faults were active, in true time.
 pub fn windows(cluster: Cluster, run: &Run) -> Vec<FaultWindow> {
-    let began = run.faults.iter().filter_map(|fault| Some((fault, fault.start_ns?)));
+    let possible = run.faults.iter().filter(|fault| cluster.servers >= faults::fewest_servers(fault.fault));
+    let began = possible.filter_map(|fault| Some((fault, fault.start_ns?)));
     let windows = began.map(|(fault, start_ns)| FaultWindow {
         kind: fault.fault.to_owned(),
         nodes: fault.nodes.iter().map(|node| cluster.name(*node).to_string()).collect(),

@@ -139,7 +139,7 @@ pub fn judge(system: &dyn System, observed: &Observed, shrink: Shrink) -> Judgem
         }
     }
     // Any property would hold for a program that never answers.
-    if system.command().is_some() && !performed.iter().any(|of| matches!(of.outcome, Response::Ok(_))) {
+    if !system.clients_retry() && !performed.iter().any(|of| matches!(of.outcome, Response::Ok(_))) {
         for result in judgement.results.iter_mut().filter(|result| result.answer == Answer::Holds) {
             result.answer = Answer::Empty;
         }
@@ -148,23 +148,24 @@ pub fn judge(system: &dyn System, observed: &Observed, shrink: Shrink) -> Judgem
     if judgement.results.iter().any(|result| result.answer != Answer::Empty) {
         judgement.results.retain(|result| result.answer != Answer::Empty);
     }
-    if observed.abort().is_some() {
-        // The beginning of a run can show a violation, but can't pass.
-        judgement.results.retain(|result| result.answer == Answer::Violated);
-        return judgement;
-    }
     let mut broken: Vec<Broken> = observed.broken.iter().map(|(broken, ..)| broken.clone()).collect();
+    broken.retain(|broken| Some(broken) != observed.abort());
     if broken.is_empty() {
         broken.extend(wrong_clock(observed));
     }
-    // The state of a user's program is hidden.
-    if system.command().is_none() || !broken.is_empty() {
+    let has_panicked = broken.iter().any(|broken| broken.invariant == crate::node::PANIC);
+    let is_cut_short = observed.abort().is_some() || has_panicked && !system.survives_panics();
+    if system.has_invariants() || !broken.is_empty() {
         judgement.results.push(plain("invariants", !broken.is_empty()));
     }
     judgement.wrong.extend(broken.into_iter().map(|of| (JudgedBy::Invariant, of.invariant, of.detail)));
     if let Some(progress) = liveness {
         judgement.results.push(plain("liveness", progress.is_err()));
         judgement.wrong.extend(progress.clone().err().map(|detail| (JudgedBy::Liveness, "liveness", detail)));
+    }
+    if is_cut_short {
+        // The beginning of a run can show a violation, but can't pass.
+        judgement.results.retain(|result| result.answer == Answer::Violated);
     }
     judgement
 }

@@ -14,6 +14,7 @@ mod causes;
 pub mod diagnosis;
 mod experiment;
 mod explore;
+mod fault_list;
 pub mod files;
 mod hard;
 pub mod incidents;
@@ -32,8 +33,11 @@ mod sweep;
 pub mod truth;
 mod witness;
 
-pub use experiment::{AimedFaults, Chosen, Experiment, FaultChoice, FaultStyle, active_time, fault_choice};
+pub use experiment::{Chosen, Experiment, FaultChoice, FaultStyle, active_time};
 pub use explore::{Exploration, Explored, explore};
+#[doc(hidden)]
+pub use fault_list::FaultList;
+pub use fault_list::{AimedFaults, fault_choice};
 #[doc(hidden)]
 pub use judge::{MOST_STEPS, unchecked_results};
 pub use judge::{JudgedBy, Judgement, history, judge, judged_history};

@@ -1,7 +1,6 @@
 //! Runs a range of seeds on all cores.
 
 use super::{Experiment, JudgedBy, Judgement, attempt};
-use crate::node::Abort;
 use crate::outcome::Answer;
 use causet_checkers::budget::Stop;
 use rayon::prelude::*;
@@ -48,45 +47,41 @@ pub fn search(
     search_with_aborts(of, seeds, stop, done).0
 }
 
-/// A seed whose run a user's program did not complete.
+/// A seed in which a user's program broke its protocol. That ends the search.
 #[doc(hidden)]
 pub struct AbortedSeed {
     pub seed: u64,
-    /// Whether a node has exited. Any other failure ends the search.
-    pub is_exit: bool,
     pub detail: String,
 }
 
-/// Also returns the first seed in which a node exited, and the one that ended the search.
-/// Such a seed counts only if it has a violation.
+/// Also returns the seed that ended the search. It counts only if it has a violation.
 #[doc(hidden)]
 pub fn search_with_aborts(
     of: impl Fn(u64) -> Experiment + Sync,
     seeds: RangeInclusive<u64>,
     stop: &Stop,
     done: impl Fn() + Sync,
-) -> (SearchResult, Vec<AbortedSeed>) {
+) -> (SearchResult, Option<AbortedSeed>) {
     let last_seed = AtomicU64::new(*seeds.end());
     let is_wanted = |seed: u64| seed <= last_seed.load(Ordering::Relaxed);
     let one = |seed: u64| {
         if stop.raised().is_some() || !is_wanted(seed) {
             return None;
         }
-        let (run, judgement) = attempt(&of(seed));
-        if run.observed.abort().and_then(Abort::of) == Some(Abort::Protocol) {
+        let experiment = of(seed);
+        let (mut run, judgement) = attempt(&experiment);
+        run.faults.retain(|fault| !experiment.is_too_small_for(fault.fault));
+        if run.observed.abort().is_some() {
             last_seed.fetch_min(seed, Ordering::Relaxed);
         }
         done();
         Some((seed, run, judgement))
     };
 
-    let mut aborted: Vec<AbortedSeed> = Vec::new();
+    let mut aborted = None;
     let mut add = |mut found: SearchResult, (seed, run, judgement): (u64, crate::sim::Run, Judgement)| {
         if let Some(failure) = run.observed.abort() {
-            let is_exit = Abort::of(failure) == Some(Abort::Exit);
-            if aborted.iter().all(|earlier| earlier.is_exit != is_exit) {
-                aborted.push(AbortedSeed { seed, is_exit, detail: failure.detail.clone() });
-            }
+            aborted.get_or_insert_with(|| AbortedSeed { seed, detail: failure.detail.clone() });
             if judgement.wrong.is_empty() {
                 return found;
             }

@@ -35,8 +35,8 @@ pub fn shrink_while(experiment: &Experiment, has_time: &dyn Fn() -> bool) -> Exp
     let cluster = experiment.cluster();
     let faults = FaultChoice::Windows(experiment.schedule(), cluster.servers > cluster.members);
     let mut best = Experiment { faults, ..experiment.clone() };
-    // The triggers of a program count its responses and writes, so its faults would move with each removed operation.
-    if experiment.system.command().is_some() {
+    // Otherwise the faults would move with each removed operation.
+    if experiment.system.triggers_count_operations() {
         let windows = run.faults.iter().filter_map(at_fixed_time).collect();
         let pinned = Experiment { faults: FaultChoice::Windows(Schedule { windows }, false), ..best.clone() };
         if fails(&pinned) {

@@ -64,8 +64,10 @@ pub use output::converted_file::ConvertedFile;
 pub use output::output_file::{OutputFile, discard_unfinished};
 
 #[doc(hidden)]
-pub use systems::program::ProgramSimulation;
+pub use systems::program::{ProgramOptions, ProgramSimulation};
 pub use systems::sealed::explain_sealed;
+#[doc(hidden)]
+pub use systems::simulate::require_faults;
 pub use systems::simulate::{SimulateOptions, describe, traces};
 pub use systems::trial::{ClusterTest, Guarantee};
 

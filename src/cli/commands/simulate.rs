@@ -11,7 +11,8 @@ use crate::sim::faults;
 use crate::units::duration;
 use causet_formats::edited::read_text;
 use causet_harness::maelstrom::SimulatedProgram;
-use causet_pipeline::ProgramSimulation;
+use causet_lab::FaultList;
+use causet_pipeline::{ProgramOptions, ProgramSimulation, require_faults};
 use causet_report::outcome::{Answer, LabReport, Report};
 use causet_systems::algorithms;
 use std::ops::RangeInclusive;
@@ -61,7 +62,8 @@ pub(in crate::cli) struct Arguments {
     /// Simulated time during which faults are injected [default: 10s, or 5s with --bin]
     #[arg(long, value_name = "DURATION", value_parser = duration)]
     duration: Option<Duration>,
-    /// Faults to inject (see `causet list faults`), such as partition,drop=0.3; all; none [default: a few, chosen by the seed]
+    /// Faults to inject (see `causet list faults`), such as partition,drop=0.3 or default,-duplicate,outage; all; none
+    /// [default: a few, chosen by the seed]
     #[arg(long, value_name = "IDS", value_parser = Ids::Of(&["faults"]), hide_possible_values = true)]
     faults: Option<String>,
     /// Allow faults that the system does not tolerate
@@ -74,7 +76,7 @@ pub(in crate::cli) struct Arguments {
     #[arg(long, value_name = "NAME=VALUE")]
     option: Vec<String>,
     /// Let the seed choose the nodes, clients, operations, workload and options, and inject many overlapping faults
-    #[arg(long, conflicts_with_all = ["replay", "nodes", "clients", "ops", "keys", "duration", "faults", "option"])]
+    #[arg(long, conflicts_with_all = ["replay", "nodes", "clients", "ops", "keys", "duration"])]
     hard: bool,
     /// Explore every interleaving of messages and calls in a small cluster, up to this number of steps [default: 12],
     /// with at most one timeout per run. The seed chooses the operations. --faults crash,drop adds a crash and message
@@ -114,9 +116,14 @@ fn seeds(text: &str) -> Result<RangeInclusive<u64>, String> {
 
 pub(in crate::cli) fn run(args: &Arguments, global: &Global) -> Result<u8, String> {
     limits::report("simulate", &args.reporting, global, |context, _| {
-        let Subject { experiment, program } = subject(args, context)?;
+        let Subject { mut experiment, program } = subject(args, context)?;
         let id = experiment.system.about().entry.id;
         let out = |name: &str| args.out.clone().unwrap_or_else(|| PathBuf::from("causet-simulate").join(name));
+        if let Some(text) = &args.faults
+            && (args.exhaustive.is_some() || args.sweep.is_some())
+        {
+            (experiment.faults, experiment.aims) = lab::fault_choice(text, experiment.system, args.beyond)?;
+        }
         if let Some(steps) = args.exhaustive {
             return Ok(pipeline::verbs::simulate_exhaustively(&small(&experiment, steps, args)?, &out(id), context));
         }
@@ -126,21 +133,45 @@ pub(in crate::cli) fn run(args: &Arguments, global: &Global) -> Result<u8, Strin
 
         let folder = if args.seeds.is_some() { out(id) } else { out(&format!("{id}-{}", experiment.seed)) };
         let options = SimulateOptions { shrink: args.shrink.is_some(), out: Some(folder.clone()) };
-        let of = |seed: u64| match args.hard {
-            true => Experiment::hard(experiment.system, seed, experiment.mutant),
-            false => Experiment { seed, ..experiment.clone() },
+        let faults =
+            args.faults.as_ref().map(|text| FaultList::parse(text, experiment.system, args.beyond)).transpose()?;
+        let of = |seed: u64| of_seed(&experiment, seed, args.hard, faults.as_ref());
+        let first = of(args.seeds.as_ref().map_or(experiment.seed, |seeds| *seeds.start()));
+        let required_faults = faults.as_ref().map_or(Ok(Vec::new()), |faults| faults.required(&first))?;
+
+        let mut report = if let Some(program) = program {
+            let shrink = args.shrink.map(|time| time.unwrap_or(SHRINK_TIME));
+            let options = ProgramOptions { shrink, required_faults, is_replay: args.replay.is_some() };
+            let simulation = ProgramSimulation::new(program, options, context);
+            match args.seeds.clone() {
+                None => simulation.one(&first, &folder)?,
+                Some(seeds) => simulation.seeds(of, seeds, &folder)?,
+            }
+        } else {
+            let mut report = match args.seeds.clone() {
+                None => pipeline::verbs::simulate(&first, &options, context),
+                Some(seeds) => pipeline::verbs::simulate_seeds(of, seeds, &options, context),
+            };
+            require_faults(&mut report, &first, &required_faults);
+            report
         };
-        let shrink_time = args.shrink.map(|time| time.unwrap_or(SHRINK_TIME));
-        let program = program.map(|program| ProgramSimulation::new(program, shrink_time, context));
-        let mut report = match (program, args.seeds.clone()) {
-            (None, None) => pipeline::verbs::simulate(&experiment, &options, context),
-            (None, Some(seeds)) => pipeline::verbs::simulate_seeds(of, seeds, &options, context),
-            (Some(program), None) => program.one(&experiment, &folder)?,
-            (Some(program), Some(seeds)) => program.seeds(of, seeds, &folder)?,
-        };
-        report.next = next(&experiment, &report);
+        report.next = next(&first, &report);
         Ok(report)
     })
+}
+
+/// The experiment of a seed. What the command line specifies takes precedence over what the seed chooses.
+fn of_seed(specified: &Experiment, seed: u64, is_hard: bool, faults: Option<&FaultList>) -> Experiment {
+    let mut experiment = Experiment { seed, ..specified.clone() };
+    if is_hard {
+        experiment = Experiment::hard(specified.system, seed, specified.mutant);
+        experiment.options.retain(|(name, _)| specified.options.iter().all(|(other, _)| other != name));
+        experiment.options.extend_from_slice(&specified.options);
+    }
+    match faults {
+        Some(faults) => faults.apply(experiment),
+        None => experiment,
+    }
 }
 
 /// The small cluster for `--exhaustive`.
@@ -184,7 +215,10 @@ fn next(experiment: &Experiment, report: &Report) -> Vec<String> {
     let files = match &report.lab {
         Some(LabReport::Simulation(simulation)) => &simulation.files[..],
         // For a range of seeds, suggest replaying the first failure.
-        Some(LabReport::Search(search)) => search.files.get(3..).unwrap_or_default(),
+        Some(LabReport::Search(search)) => {
+            let run_file = search.files.iter().find(|path| path.ends_with("run.toml"));
+            run_file.map_or(&[][..], std::slice::from_ref)
+        }
         _ => &[],
     };
     let command = |path: &String| match path.rsplit(['/', '\\']).next() {
@@ -284,9 +318,6 @@ fn experiment(found: &'static dyn System, args: &Arguments) -> Result<Experiment
     if let Some(id) = &args.workload {
         experiment.workload = files::workload_of(found, id)?;
     }
-    if args.hard {
-        return Ok(Experiment::hard(found, args.seed, experiment.mutant));
-    }
     experiment.servers = args.nodes.unwrap_or(about.servers);
     experiment.clients = args.clients.unwrap_or(experiment.clients);
     experiment.operations = args.ops.unwrap_or(experiment.operations);
@@ -298,9 +329,6 @@ fn experiment(found: &'static dyn System, args: &Arguments) -> Result<Experiment
         let (name, value) = option.split_once('=').ok_or_else(|| format!("--option {option}: expected NAME=VALUE"))?;
         about.check_option(name, value)?;
         experiment.options.push((name.to_owned(), value.to_owned()));
-    }
-    if let Some(text) = &args.faults {
-        (experiment.faults, experiment.aims) = lab::fault_choice(text, found, args.beyond)?;
     }
     Ok(experiment)
 }

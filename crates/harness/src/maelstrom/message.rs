@@ -4,6 +4,8 @@ use serde_json::{Value, json};
 
 /// How much of a line is shown in errors and traces, in characters.
 const EXCERPT_LENGTH: usize = 200;
+/// How many characters before a difference are shown.
+const CONTEXT_LENGTH: usize = 120;
 
 #[derive(Clone, Debug)]
 pub(super) struct Message {
@@ -64,6 +66,15 @@ impl Message {
 
 pub(super) fn error_body(code: u64, text: &str) -> Value {
     json!({"type": "error", "code": code, "text": text})
+}
+
+/// Excerpts of two texts that show their first difference.
+pub(super) fn contrast(first: &str, second: &str) -> [String; 2] {
+    let common = first.chars().zip(second.chars()).take_while(|(one, other)| one == other).count();
+    [first, second].map(|text| match common.saturating_sub(CONTEXT_LENGTH) {
+        0 => excerpt(text),
+        skipped => format!("…{}", excerpt(&String::from_iter(text.chars().skip(skipped)))),
+    })
 }
 
 pub(super) fn excerpt(text: &str) -> String {

@@ -26,7 +26,7 @@ pub use cluster::MaelstromCluster;
 #[doc(hidden)]
 pub use latency::LatencyDistribution;
 #[doc(hidden)]
-pub use lockstep::{ProgramAudit, SimulatedProgram};
+pub use lockstep::{ProgramAudit, ProgramCoverage, SimulatedProgram};
 #[doc(hidden)]
 pub use node_watch::NodeWatch;
 pub use program::NodeProgram;

@@ -7,12 +7,13 @@ use crate::runner::CallError;
 use causet_checkers::history::Value;
 use serde_json::{Value as Json, json};
 
+const NOT_SUPPORTED: u64 = 10;
 const TEMPORARILY_UNAVAILABLE: u64 = 11;
 const KEY_DOES_NOT_EXIST: u64 = 20;
 const PRECONDITION_FAILED: u64 = 22;
 /// The codes that the protocol calls definite. All others, also those of the user, leave the outcome open.
 const DEFINITE_ERRORS: [u64; 9] =
-    [1, 10, TEMPORARILY_UNAVAILABLE, 12, 14, KEY_DOES_NOT_EXIST, 21, PRECONDITION_FAILED, 30];
+    [1, NOT_SUPPORTED, TEMPORARILY_UNAVAILABLE, 12, 14, KEY_DOES_NOT_EXIST, 21, PRECONDITION_FAILED, 30];
 
 pub(super) fn to_json(value: &Value) -> Json {
     serde_json::from_str(&json_text(value)).unwrap_or_default()
@@ -57,12 +58,21 @@ impl RawResponse {
         self.message.kind() == "error" && self.message.body["code"] == TEMPORARILY_UNAVAILABLE
     }
 
+    /// Whether the node does not implement this type of request.
+    pub(super) fn is_unsupported(&self) -> bool {
+        self.message.kind() == "error" && self.message.body["code"] == NOT_SUPPORTED
+    }
+
     /// The response itself, if it says that the request has succeeded.
     pub(super) fn accepted(self) -> Result<Self, CallError> {
         let (request, body) = (&self.request, &self.message.body);
         if body["type"] == "error" {
+            let text = body["text"].as_str().unwrap_or("no text");
+            if body["code"].is_null() {
+                return Err(CallError::Unknown(format!("error without a code: {text}")));
+            }
             let code = body["code"].as_u64().ok_or_else(|| self.wrong("a number as `code`"))?;
-            let text = format!("error {code}: {}", body["text"].as_str().unwrap_or("no text"));
+            let text = format!("error {code}: {text}");
             return Err(if DEFINITE_ERRORS.contains(&code) {
                 CallError::Failed(text)
             } else {

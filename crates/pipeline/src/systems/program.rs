@@ -1,15 +1,15 @@
 //! Simulates a user's program. Unlike an included algorithm, it may break the protocol, or not be deterministic.
 
-use super::simulate::{file_error, report_run, report_search, search_seeds};
+use super::simulate::{file_error, report_run, report_search, require_faults, search_seeds, write_run_file};
 use crate::Context;
 use causet_checkers::Shrink;
 use causet_checkers::{Caveat, CaveatCause};
-use causet_harness::maelstrom::{ProgramAudit, SimulatedProgram};
+use causet_harness::maelstrom::{ProgramAudit, ProgramCoverage, SimulatedProgram};
 use causet_harness::runner::RunManifest;
-use causet_lab::{self as lab, Experiment};
+use causet_lab::{self as lab, Experiment, JudgedBy};
 use causet_report::outcome::{Answer, InputError, LabReport, RemarkKind, Report, Unknown};
 use causet_report::units::counted;
-use causet_systems::node::System;
+use causet_systems::node::{PROTOCOL_ERROR, System};
 use causet_systems::sim::{Recording, Run, simulate};
 use std::fs;
 use std::ops::RangeInclusive;
@@ -17,13 +17,29 @@ use std::path::Path;
 use std::time::{Duration, Instant};
 
 const NO_WRITE: &str = "no write succeeded, so nothing was tested";
+const NO_CAS: &str =
+    "no `cas` succeeded, so it was not tested; try more operations or seeds, or answer it with error 10";
+const CAS_DECLINED: &str = "`cas` is not supported (error 10), so only reads and writes were tested";
+const CAS_NOT_REPLAYED: &str = "no `cas` succeeded in this run";
+const NOT_REPEATED: &str =
+    "the program is not deterministic: this seed failed in the search, but not when it was repeated";
+
+/// How a program is simulated.
+#[doc(hidden)]
+pub struct ProgramOptions {
+    /// How long a failed run is minimized, if at all.
+    pub shrink: Option<Duration>,
+    /// The kinds of faults without whose effect the result is inconclusive.
+    pub required_faults: Vec<&'static str>,
+    /// A replay repeats one run, and is not expected to exercise everything.
+    pub is_replay: bool,
+}
 
 /// The runs of a program.
 #[doc(hidden)]
 pub struct ProgramSimulation<'a> {
     program: &'static SimulatedProgram,
-    /// How long a failed run is minimized, if at all.
-    shrink: Option<Duration>,
+    options: ProgramOptions,
     context: &'a Context,
     /// What the program did wrong, apart from violations.
     problems: Vec<String>,
@@ -31,15 +47,22 @@ pub struct ProgramSimulation<'a> {
     notes: Vec<String>,
 }
 
+/// A run whose files were written.
+struct SavedRun {
+    report: Report,
+    /// Of the run before it was shrunk.
+    coverage: ProgramCoverage,
+}
+
 impl<'a> ProgramSimulation<'a> {
-    pub fn new(program: &'static SimulatedProgram, shrink: Option<Duration>, context: &'a Context) -> Self {
-        Self { program, shrink, context, problems: Vec::new(), warnings: Vec::new(), notes: Vec::new() }
+    pub fn new(program: &'static SimulatedProgram, options: ProgramOptions, context: &'a Context) -> Self {
+        Self { program, options, context, problems: Vec::new(), warnings: Vec::new(), notes: Vec::new() }
     }
 
     /// Runs and checks one experiment.
     pub fn one(mut self, experiment: &Experiment, folder: &Path) -> Result<Report, String> {
-        let report = self.record(experiment, folder)?;
-        Ok(self.conclude(experiment, report))
+        let SavedRun { report, coverage } = self.record(experiment, folder)?;
+        Ok(self.conclude(experiment, report, &coverage))
     }
 
     /// Runs a range of seeds on all cores, and writes the files of the first that fails to `seed-N` in the folder.
@@ -51,44 +74,63 @@ impl<'a> ProgramSimulation<'a> {
     ) -> Result<Report, String> {
         let first = of(*seeds.start());
         let (found, aborted) = search_seeds(&of, seeds.clone(), self.context);
+        let coverage = self.program.take_coverage();
         let failed = found.failures.first().map(|failure| failure.seed);
         let mut report = report_search(&first, &seeds, found, self.context);
-        if self.context.stopped().is_some() {
-            return Ok(self.conclude(&first, report));
-        }
+        require_faults(&mut report, &first, &self.options.required_faults);
 
-        let exited = aborted.iter().find(|run| run.is_exit).map(|run| run.seed);
-        let shown = failed.or(exited);
-        if let Some(seed) = shown {
-            let recorded = self.record(&of(seed), &folder.join(format!("seed-{seed}")))?;
-            report.errors.extend(recorded.errors);
-            if let (Some(LabReport::Search(search)), Some(LabReport::Simulation(run))) = (&mut report.lab, recorded.lab)
-            {
-                search.files = run.files;
+        if let Some(seed) = failed {
+            let files = self.save_failure(&of(seed), &folder.join(format!("seed-{seed}")), &mut report.errors)?;
+            if let Some(LabReport::Search(search)) = &mut report.lab {
+                search.files = files;
             }
         }
 
-        let reported = shown.filter(|_| !self.problems.is_empty());
-        for run in aborted.into_iter().filter(|run| reported != Some(run.seed)) {
+        if let Some(run) = aborted
+            && (failed != Some(run.seed) || self.problems.is_empty())
+        {
             self.add_problem(run.seed, Some(run.detail));
         }
-        if shown != Some(first.seed) && self.problems.is_empty() {
+        if failed != Some(first.seed) && self.problems.is_empty() && self.context.stopped().is_none() {
             // The processes have been used by now, so state that survives `init` shows too.
             let (_, audit) = self.program.audited(|| simulate(self.program, &first.config(Recording::History)))?;
             self.add_problem(first.seed, audit.difference);
         }
-        Ok(self.conclude(&first, report))
+        Ok(self.conclude(&first, report, &coverage))
     }
 
-    fn record(&mut self, experiment: &Experiment, folder: &Path) -> Result<Report, String> {
+    /// Writes the files of a seed that has failed in a search, and returns their paths.
+    fn save_failure(
+        &mut self,
+        experiment: &Experiment,
+        folder: &Path,
+        errors: &mut Vec<InputError>,
+    ) -> Result<Vec<String>, String> {
+        // No node runs after a stop, but the seed is all that a replay needs.
+        if self.context.stopped().is_some() {
+            let path = write_run_file(folder, experiment).map_err(|error| errors.push(error));
+            return Ok(path.into_iter().collect());
+        }
+
+        let SavedRun { report, .. } = self.record(experiment, folder)?;
+        errors.extend(report.errors);
+        let Some(LabReport::Simulation(run)) = report.lab else { return Ok(Vec::new()) };
+        if run.wrong.is_empty() && self.problems.is_empty() {
+            self.add_problem(experiment.seed, Some(NOT_REPEATED.to_owned()));
+        }
+        Ok(run.files)
+    }
+
+    fn record(&mut self, experiment: &Experiment, folder: &Path) -> Result<SavedRun, String> {
         let perform = |experiment: &Experiment| {
             self.context.begin("simulating");
             self.program.audited(|| lab::perform(experiment, Recording::Full, Shrink::Auto))
         };
         let mut shown = experiment.clone();
         let ((mut run, mut judgement), mut audit) = perform(experiment)?;
+        let coverage = std::mem::take(&mut audit.coverage);
 
-        if let Some(limit) = self.shrink.filter(|_| !judgement.wrong.is_empty() && audit.difference.is_none()) {
+        if let Some(limit) = self.options.shrink.filter(|_| !judgement.wrong.is_empty() && audit.difference.is_none()) {
             let (smaller, is_complete) = minimize(experiment, limit, self.context);
             let ((smaller_run, its_judgement), its_audit) = perform(&smaller)?;
             // An interrupt or a program that is not deterministic must not lose the violation.
@@ -98,27 +140,30 @@ impl<'a> ProgramSimulation<'a> {
                 self.notes.push(format!(
                     "shrank seed {} from {} to {}",
                     experiment.seed,
-                    size(&run),
-                    size(&smaller_run)
+                    size(experiment, &run),
+                    size(&smaller, &smaller_run)
                 ));
                 (shown, run, judgement, audit) = (smaller, smaller_run, its_judgement, its_audit);
             }
-            if !is_complete {
+            if !is_complete && self.context.stopped().is_none() {
                 self.warnings.push("shrinking ran out of time; --shrink=DURATION allows more".to_owned());
             }
         }
 
         let failure = run.observed.abort().map(|broken| broken.detail.clone());
-        // A program has no invariants, so what remains would be shown as a violation.
-        run.observed.broken.clear();
-        let mut manifest = manifest(&shown, &run, failure.is_none());
-        let mut report = report_run(experiment, (shown, run, judgement), Some(folder), self.context);
+        // The report would show it as a violation.
+        run.observed.broken.retain(|(broken, ..)| broken.invariant != PROTOCOL_ERROR);
+        let broken = judgement.wrong.iter().find(|(by, ..)| *by == JudgedBy::Invariant);
+        let broken = broken.map(|(_, invariant, _)| format!("the run violated the invariant `{invariant}`"));
+        let mut manifest = manifest(&shown, &run, run.ending_ns.is_some() && failure.is_none());
+        let mut report = report_run((shown, run, judgement), Some(folder), self.context);
+        require_faults(&mut report, experiment, &self.options.required_faults);
         report.errors.extend(write_logs(&audit, &folder.join("nodes")).err());
 
         // The files must not pass a later check if the run has not. A counterexample speaks for itself.
         let failed = failure.as_ref().or(audit.difference.as_ref()).map(|problem| format!("the run failed: {problem}"));
-        let untested = (!audit.has_written && experiment.planned.is_empty()).then(|| NO_WRITE.to_owned());
-        let gap = failed.or(untested).map(|detail| Unknown::new("missing-data", detail));
+        let untested = self.untested(experiment, &coverage).map(str::to_owned);
+        let gap = failed.or(broken).or(untested).map(|detail| Unknown::new("missing-data", detail));
         manifest.inconclusive = self.context.stopped().or(gap).or_else(|| report.cause.clone());
         if manifest.inconclusive.is_some() && report.results.iter().all(|result| result.counterexamples.is_empty()) {
             report.errors.extend(manifest.write(folder).err().map(|error| file_error(folder, &error)));
@@ -126,7 +171,16 @@ impl<'a> ProgramSimulation<'a> {
 
         self.add_problem(experiment.seed, failure);
         self.add_problem(experiment.seed, audit.difference);
-        Ok(report)
+        Ok(SavedRun { report, coverage })
+    }
+
+    /// Why runs without a violation are inconclusive, if they are.
+    fn untested(&self, experiment: &Experiment, coverage: &ProgramCoverage) -> Option<&'static str> {
+        // A fixed program may rightly refuse the few writes of a shrunk run.
+        if !coverage.has_written() && experiment.planned.is_empty() {
+            return Some(NO_WRITE);
+        }
+        (coverage.lacks_cas() && !coverage.declines_cas() && !self.options.is_replay).then_some(NO_CAS)
     }
 
     fn add_problem(&mut self, seed: u64, problem: Option<String>) {
@@ -136,15 +190,27 @@ impl<'a> ProgramSimulation<'a> {
         }
     }
 
-    fn conclude(self, experiment: &Experiment, mut report: Report) -> Report {
+    fn conclude(mut self, experiment: &Experiment, mut report: Report, coverage: &ProgramCoverage) -> Report {
         self.program.end_processes();
         let name = self.program.about().entry.id;
         let input = report.results.first().map_or_else(|| name.to_owned(), |result| result.input.clone());
+        let is_violated = report.results.iter().any(|result| result.answer == Answer::Violated);
+        let untested = self.untested(experiment, coverage);
+
+        self.notes.extend(coverage.notes());
+        self.warnings.extend(coverage.warning_about_destroyed_data());
+        if !self.options.is_replay && self.problems.is_empty() {
+            self.warnings.extend(coverage.warnings_about_reports());
+            // A failure may have kept clients from a node.
+            if !is_violated {
+                self.warnings.extend(coverage.warnings_about_nodes());
+            }
+        }
         report.remark(&input, RemarkKind::Note, self.notes);
         report.remark(&input, RemarkKind::Warning, self.warnings);
         report.cause = self.context.stopped().or(report.cause.take());
 
-        if report.results.iter().any(|result| result.answer == Answer::Violated) {
+        if is_violated {
             report.remark(&input, RemarkKind::Warning, self.problems);
         } else if !self.problems.is_empty() {
             let error = |message| InputError { path: name.to_owned(), position: None, message };
@@ -152,19 +218,31 @@ impl<'a> ProgramSimulation<'a> {
             report.results.clear();
             report.cause = None;
             report.lab.take_if(|lab| matches!(lab, LabReport::Search(search) if search.files.is_empty()));
-        } else if !self.program.has_written() && experiment.planned.is_empty() {
-            report.cause.get_or_insert(Unknown::new("missing-data", NO_WRITE));
-        } else if !self.program.has_written() {
-            // A fixed program may rightly refuse the few writes of a shrunk run.
-            let caveat = Caveat { cause: CaveatCause::NothingTested, text: NO_WRITE.to_owned() };
-            report.add_caveats(&input, RemarkKind::Warning, vec![caveat]);
+        } else if let Some(reason) = untested {
+            report.cause.get_or_insert(Unknown::new("missing-data", reason));
+        } else if self.context.stopped().is_none() {
+            report.add_caveats(&input, RemarkKind::Warning, Vec::from_iter(caveat(coverage)));
         }
         report
     }
 }
 
-fn size(run: &Run) -> String {
-    let faults = run.faults.iter().filter(|fault| fault.start_ns.is_some()).count();
+/// What runs that pass have not tested.
+fn caveat(coverage: &ProgramCoverage) -> Option<Caveat> {
+    let (cause, text) = if !coverage.has_written() {
+        (CaveatCause::NothingTested, NO_WRITE)
+    } else if coverage.declines_cas() {
+        (CaveatCause::RefusedChanges, CAS_DECLINED)
+    } else if coverage.lacks_cas() {
+        (CaveatCause::RefusedChanges, CAS_NOT_REPLAYED)
+    } else {
+        return None;
+    };
+    Some(Caveat { cause, text: text.to_owned() })
+}
+
+fn size(experiment: &Experiment, run: &Run) -> String {
+    let faults = lab::files::windows(experiment.cluster(), run).len();
     format!("{} and {}", counted(run.observed.performed.len() as u64, "operation"), counted(faults as u64, "fault"))
 }
 

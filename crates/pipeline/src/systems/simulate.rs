@@ -38,12 +38,13 @@ pub struct SimulateOptions {
 /// Runs and checks an experiment. The explanations of its violations come from the history, the traces, the list of faults
 /// and the invariants.
 pub fn simulate(experiment: &Experiment, options: &SimulateOptions, context: &Context) -> Report {
-    report_run(experiment, perform(experiment, options.shrink, context), options.out.as_deref(), context)
+    let mut report = report_run(perform(experiment, options.shrink, context), options.out.as_deref(), context);
+    require_faults(&mut report, experiment, &named_faults(experiment));
+    report
 }
 
-/// Reports the run of an experiment, or of its minimized form, and writes its files.
+/// Reports the run of an experiment, which may be minimized, and writes its files.
 pub(super) fn report_run(
-    experiment: &Experiment,
     (smaller, run, judgement): (Experiment, Run, Judgement),
     out: Option<&Path>,
     context: &Context,
@@ -58,7 +59,6 @@ pub(super) fn report_run(
         result.input = format!("{} seed {}", simulation.system, simulation.seed);
     }
     context.exhibit_simulation(&smaller, &run, &report.results);
-    report.cause = inactive(experiment, &simulation.faults);
     report.lab = Some(LabReport::Simulation(simulation));
     context.begin("explaining");
     explain(&smaller, &run, context, &mut report);
@@ -97,7 +97,9 @@ pub fn simulate_seeds(
 ) -> Report {
     let (found, _) = search_seeds(&of, seeds.clone(), context);
     let failed = found.failures.first().map(|failure| failure.seed);
-    let mut report = report_search(&of(*seeds.start()), &seeds, found, context);
+    let first = of(*seeds.start());
+    let mut report = report_search(&first, &seeds, found, context);
+    require_faults(&mut report, &first, &named_faults(&first));
 
     if let (Some(seed), Some(folder)) = (failed, &options.out) {
         let (smaller, run, judgement) = perform(&of(seed), options.shrink, context);
@@ -117,7 +119,7 @@ pub(super) fn search_seeds(
     of: &(dyn Fn(u64) -> Experiment + Sync),
     seeds: RangeInclusive<u64>,
     context: &Context,
-) -> (lab::SearchResult, Vec<lab::AbortedSeed>) {
+) -> (lab::SearchResult, Option<lab::AbortedSeed>) {
     let (done, asked) = (AtomicU64::new(0), count(&seeds));
     let progress = || context.at("simulating", Done::Items(done.fetch_add(1, Ordering::Relaxed) + 1, asked));
     lab::search_with_aborts(of, seeds, context.stop(), progress)
@@ -161,12 +163,14 @@ pub(super) fn report_search(
     let unjudged = search.unjudged.is_some() && search.failed == 0;
     let property = &match experiment.system.about().promises(&experiment.options) {
         _ if unjudged => "invariants and liveness".to_owned(),
-        [promise] if experiment.system.command().is_some() => format!("{} and live", promise.property),
+        [promise] if experiment.system.command().is_some() => match experiment.system.has_invariants() {
+            true => format!("{}, invariants and liveness", promise.property),
+            false => format!("{} and live", promise.property),
+        },
         _ => "promise".to_owned(),
     };
     let about = Circumstances { input: &range, property, ..Circumstances::default() };
     report.results.push(CheckResult::unchecked(&History::default(), answer, cause, &about));
-    report.cause = report.cause.or_else(|| inactive(experiment, &search.faults));
     report.lab = Some(LabReport::Search(search));
     report
 }
@@ -221,19 +225,43 @@ pub fn kill_mutants(mutants: &[(&'static dyn System, &'static Mutant)], most: u6
 /// Runs an experiment and records it. With `shrink`, it is minimized first.
 fn perform(experiment: &Experiment, shrink: bool, context: &Context) -> (Experiment, Run, Judgement) {
     context.begin(if shrink { "minimizing" } else { "simulating" });
-    let experiment = if shrink { lab::shrink(experiment) } else { experiment.clone() };
+    let has_time = || context.stopped().is_none();
+    let experiment = if shrink && has_time() { lab::shrink_while(experiment, &has_time) } else { experiment.clone() };
     let (run, judgement) = lab::perform(&experiment, Recording::Full, Shrink::Auto);
     (experiment, run, judgement)
 }
 
-/// If a requested fault was never active, the run proves nothing.
-fn inactive(experiment: &Experiment, faults: &[FaultSummary]) -> Option<Unknown> {
-    let FaultChoice::Kinds(kinds) = &experiment.faults else { return None };
+fn named_faults(experiment: &Experiment) -> Vec<&'static str> {
+    match &experiment.faults {
+        FaultChoice::Kinds(kinds) => kinds.iter().map(|(fault, _)| fault.entry.id).collect(),
+        _ => Vec::new(),
+    }
+}
+
+/// Makes the report of a run or a search inconclusive if one of these faults was never active.
+#[doc(hidden)]
+pub fn require_faults(report: &mut Report, experiment: &Experiment, required: &[&'static str]) {
+    // A violation needs no further fault, and shrinking removes those that it does not need.
+    let faults = match &report.lab {
+        Some(LabReport::Simulation(run)) if run.wrong.is_empty() => &run.faults,
+        Some(LabReport::Search(search)) if search.failed == 0 => &search.faults,
+        _ => return,
+    };
     let is_active = |id: &str| faults.iter().any(|fault| fault.kind == id && fault.activations > 0);
-    let never: Vec<&str> = kinds.iter().map(|(fault, _)| fault.entry.id).filter(|id| !is_active(id)).collect();
-    let detail =
-        || format!("never active: {}; try more operations, a longer duration or other seeds", never.join(", "));
-    (!never.is_empty()).then(|| Unknown::new("inert-fault", detail()))
+    let never: Vec<&str> = required.iter().copied().filter(|id| !is_active(id)).collect();
+    if never.is_empty() {
+        return;
+    }
+
+    let mut advice = Vec::new();
+    for id in never.iter().filter(|id| experiment.is_too_small_for(id)) {
+        advice.push(format!("`{id}` needs --nodes {} or more", experiment.fewest_servers(id)));
+    }
+    if advice.len() < never.len() {
+        advice.push("try more operations, a longer duration or other seeds".to_owned());
+    }
+    let detail = format!("never active: {}; {}", never.join(", "), advice.join("; "));
+    report.cause.get_or_insert(Unknown::new("inert-fault", detail));
 }
 
 /// Describes a run for a report.
@@ -243,7 +271,7 @@ pub fn describe(experiment: &Experiment, run: &Run, judgement: &Judgement) -> Si
         |wanted: fn(&Response) -> bool| run.observed.performed.iter().filter(|of| wanted(&of.outcome)).count() as u64;
     let mut kinds: BTreeMap<&'static str, (u64, u64)> = BTreeMap::new();
     let mut story = Vec::new();
-    for fault in &run.faults {
+    for fault in run.faults.iter().filter(|fault| !experiment.is_too_small_for(fault.fault)) {
         let (windows, activations) = kinds.entry(fault.fault).or_default();
         let Some(start) = fault.start_ns else { continue };
         *windows += 1;
@@ -352,6 +380,21 @@ fn write(
         written.push(path.display().to_string());
     }
     written
+}
+
+/// Writes only `run.toml`, which needs no run, and returns its path. The other files of an earlier run are removed, since
+/// they would be taken for those of this one.
+pub(super) fn write_run_file(folder: &Path, experiment: &Experiment) -> Result<String, InputError> {
+    for name in [HISTORY_FILE, MANIFEST_FILE, "traces.otlp.jsonl", "truth.json"] {
+        let path = folder.join(name);
+        if path.exists() {
+            fs::remove_file(&path).map_err(|error| file_error(&path, &error))?;
+        }
+    }
+
+    let path = folder.join("run.toml");
+    let written = fs::create_dir_all(folder).and_then(|()| fs::write(&path, files::run_file(experiment)));
+    written.map(|()| path.display().to_string()).map_err(|error| file_error(&path, &error))
 }
 
 pub(super) fn file_error(path: &Path, error: &io::Error) -> InputError {

@@ -344,6 +344,20 @@ pub const ANY_ROLE: &str = "*";
 /// The invariant that every system has: no step panics.
 pub const PANIC: &str = "panic";
 
+/// A user's program does not start, hangs, or breaks its protocol. This travels among the broken invariants, but is no violation.
+#[doc(hidden)]
+pub const PROTOCOL_ERROR: &str = "node-protocol-error";
+
+/// The option of a system that may rely on connections; see `System::has_fifo_links`.
+#[doc(hidden)]
+pub const LINKS: SystemOption = SystemOption {
+    name: "links",
+    summary: "whether messages between nodes may be reordered, be duplicated, and reach a later incarnation",
+    default: "unordered",
+    allowed: Allowed::Words(&["unordered", "fifo"]),
+    tries: &[],
+};
+
 /// Checks the invariants after each step of a server, and keeps the state that this needs. It must be cheap if nothing
 /// has changed, since it runs after every step of every server.
 pub trait Watch<S>: Send + 'static {

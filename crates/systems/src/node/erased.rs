@@ -1,7 +1,7 @@
 //! The type-erased interface: nodes exchange bytes, so that one interpreter can run any system. This module implements
 //! it for every [`Algorithm`]; only the harness implements it by hand, for programs in other processes.
 
-use super::algorithm::{Algorithm, Broken, NoWatch, Setup, SystemInfo, Watch};
+use super::algorithm::{Algorithm, Broken, Setup, SystemInfo, Watch};
 use super::codec::{self, Bytes};
 use super::database::StoredState;
 use super::host_input::HostInput;
@@ -30,7 +30,7 @@ pub trait AnyNode: Send {
         self.step(input, hand, out)
     }
 
-    /// The [`Abort`](super::Abort) with which the last step has ended the run.
+    /// The [`PANIC`](super::PANIC) or the protocol error with which the last step has ended the run.
     #[doc(hidden)]
     fn take_failure(&mut self) -> Option<Broken> {
         None
@@ -73,6 +73,32 @@ pub trait AnyWatch: Send {
     /// See [`Watch::noted`] and [`Watch::after`].
     fn after(&mut self, node: NodeId, server: &dyn AnyNode, notes: &[&Note]) -> Result<(), Broken>;
 
+    /// The same as [`AnyWatch::after`], with the true time of the step.
+    #[doc(hidden)]
+    fn after_at(&mut self, _true_ns: u64, node: NodeId, server: &dyn AnyNode, notes: &[&Note]) -> Result<(), Broken> {
+        self.after(node, server, notes)
+    }
+
+    /// Checks a server that is running when a complete run ends.
+    #[doc(hidden)]
+    fn at_end(&mut self, _node: NodeId, _server: &dyn AnyNode) -> Result<(), Broken> {
+        Ok(())
+    }
+
+    /// Another invariant that the last check found violated.
+    #[doc(hidden)]
+    fn next_violation(&mut self) -> Option<Broken> {
+        None
+    }
+
+    /// The time of the faults is over.
+    #[doc(hidden)]
+    fn faults_ended(&mut self) {}
+
+    /// A server is about to start, and a fault has destroyed some of its durable data.
+    #[doc(hidden)]
+    fn data_destroyed(&mut self, _node: NodeId) {}
+
     /// See [`Watch::precedents`].
     #[doc(hidden)]
     fn precedents(&mut self, _visit: &mut dyn FnMut(&mut super::Precedents)) {}
@@ -108,6 +134,43 @@ pub trait System: Send + Sync {
     #[doc(hidden)]
     fn for_one_run(&self) -> Option<Box<dyn System>> {
         None
+    }
+    /// Whether a client repeats a request until it has a response. If not, no single operation has to succeed, so liveness
+    /// means that every key can be read in the end.
+    #[doc(hidden)]
+    fn clients_retry(&self) -> bool {
+        true
+    }
+    /// Whether servers recognize a client's request that arrives twice. If not, the network does not duplicate those.
+    #[doc(hidden)]
+    fn recognizes_repeated_requests(&self) -> bool {
+        true
+    }
+    /// Whether messages between servers arrive in order, at most once, and only at the incarnation that was running when
+    /// they were sent.
+    #[doc(hidden)]
+    fn has_fifo_links(&self, _options: &[(String, String)]) -> bool {
+        false
+    }
+    /// Whether a run goes on after a server has panicked.
+    #[doc(hidden)]
+    fn survives_panics(&self) -> bool {
+        true
+    }
+    /// Whether the watch has anything to check.
+    #[doc(hidden)]
+    fn has_invariants(&self) -> bool {
+        true
+    }
+    /// Whether steps are so slow that a search has few seeds. Its runs are then shorter, and have more faults.
+    #[doc(hidden)]
+    fn has_slow_steps(&self) -> bool {
+        false
+    }
+    /// Whether the triggers count writes and responses, so that removing an operation moves the triggered faults.
+    #[doc(hidden)]
+    fn triggers_count_operations(&self) -> bool {
+        false
     }
 }
 
@@ -235,14 +298,6 @@ pub fn recover<R: DeserializeOwned>(log: &[u8], durable: usize) -> Option<Vec<R>
         }
     }
     Some(records)
-}
-
-impl NoWatch {
-    /// The watch of a system whose servers have this type.
-    #[doc(hidden)]
-    pub fn erased<S: 'static>() -> Box<dyn AnyWatch> {
-        Box::new(Watching { watch: Self, server: PhantomData::<fn() -> S> })
-    }
 }
 
 struct Watching<W, S> {

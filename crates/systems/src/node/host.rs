@@ -9,8 +9,8 @@ use super::database::StoredState;
 pub use super::host_input::{DiskContents, HostInput, Parcel, PersistId};
 use super::record::{Breach, EventDetail, Incarnation, RecordedId, RecordedKind, Recorder, Recording};
 use super::{
-    Abort, AnyNode, AnyWatch, Barrier, Broken, Bytes, ClientOperation, Effect, Hand, LogCheckpoint, NodeId, Note,
-    Operations, PANIC, Part, Performed, Random, Response, Role, Setup, SpanToken, Stamp, System, Timer, Values,
+    AnyNode, AnyWatch, Barrier, Broken, Bytes, ClientOperation, Effect, Hand, LogCheckpoint, NodeId, Note, Operations,
+    PANIC, PROTOCOL_ERROR, Part, Performed, Random, Response, Role, Setup, SpanToken, Stamp, System, Timer, Values,
     guarded,
 };
 use std::collections::VecDeque;
@@ -20,6 +20,7 @@ use std::sync::Arc;
 
 mod apply;
 mod inputs;
+mod violations;
 
 /// What surrounds the nodes of a system. The host calls it for every effect that leaves a node.
 pub trait Environment {
@@ -141,6 +142,8 @@ struct Hosted {
     persists: VecDeque<(Barrier, RecordedId)>,
     /// What its last step violated, if the run is recorded.
     last_broken: Option<Broken>,
+    /// The first event of its last step.
+    last_step: RecordedId,
 }
 
 /// What has been observed of a system while it ran: all that the checks need.
@@ -159,10 +162,10 @@ pub struct Observed {
 }
 
 impl Observed {
-    /// The failure of a program that has ended the run.
+    /// The protocol error of a program that has ended the run.
     #[doc(hidden)]
     pub fn abort(&self) -> Option<&Broken> {
-        self.broken.iter().map(|(broken, ..)| broken).find(|broken| Abort::of(broken).is_some())
+        self.broken.iter().map(|(broken, ..)| broken).find(|broken| broken.invariant == PROTOCOL_ERROR)
     }
 }
 
@@ -202,6 +205,7 @@ impl<'a> Host<'a> {
             held: VecDeque::new(),
             persists: VecDeque::new(),
             last_broken: None,
+            last_step: 0,
         };
         let full = recording == Recording::Full;
         Self {
@@ -389,6 +393,7 @@ impl<'a> Host<'a> {
             return Stepped::Ignored;
         };
         let of = &mut self.nodes[node.index()];
+        of.last_step = first_event as RecordedId;
         let hand = Hand {
             now: clocks.now,
             elapsed: clocks.elapsed,
@@ -414,13 +419,9 @@ impl<'a> Host<'a> {
                 Effect::Note(note) => Some(note),
                 _ => None,
             });
-            watch.after(node, &*process, &notes.collect::<Vec<_>>())
+            watch.after_at(clocks.true_ns, node, &*process, &notes.collect::<Vec<_>>())
         };
         let (done, bug_acted) = super::bug_switch::during(is_bug_off, || guarded(work));
-        if let Some(failure) = process.take_failure() {
-            self.broken.push((failure, self.now, node));
-            self.is_aborted = true;
-        }
         let panicked = done.is_err();
         let done = done.unwrap_or_else(|said| {
             effects.clear();
@@ -430,11 +431,10 @@ impl<'a> Host<'a> {
         if let Some(causes) = self.recorder.as_mut().map(Recorder::causes_mut) {
             causes.bug_steps.extend(bug_acted.then_some(first_event as RecordedId));
         }
-        self.record_breach(node, first_event as RecordedId, done.as_ref().err());
-        if let Err(broken) = done
-            && self.broken.iter().all(|(known, ..)| known.invariant != broken.invariant)
-        {
-            self.broken.push((broken, self.now, node));
+        if let Some(failure) = process.take_failure() {
+            self.abort(node, failure);
+        } else {
+            self.note_violations(node, done);
         }
         let halted = self.apply(env, node, &*process, span, &mut effects) || panicked;
         if !halted && !checkpoints.is_empty() {
@@ -443,23 +443,6 @@ impl<'a> Host<'a> {
         self.scratch = effects;
         self.nodes[node.index()].process = Some(process);
         if halted { Stepped::Halted } else { Stepped::Done }
-    }
-
-    /// Records what a step violated, if anything, with the earlier step that the check cites.
-    fn record_breach(&mut self, node: NodeId, event: RecordedId, broken: Option<&Broken>) {
-        let Some(causes) = self.recorder.as_mut().map(Recorder::causes_mut) else { return };
-        let previous = std::mem::replace(&mut self.nodes[node.index()].last_broken, broken.cloned());
-        let Some(broken) = broken else { return };
-        causes.breaches.push((event, broken.invariant));
-        if previous.as_ref() == Some(broken) {
-            return;
-        }
-
-        let mut against = None;
-        if let Some(watch) = &mut self.watch {
-            watch.precedents(&mut |precedents| against = precedents.take_cited().or(against.take()));
-        }
-        causes.new_breaches.push(Breach { event, broken: broken.clone(), against });
     }
 }
 

@@ -23,7 +23,6 @@
 //! - **Blobs** beside the log, without checksums: [`Effects::store_blob`], [`Effects::load_blob`].
 //! - **Time with uncertainty:** [`Effects::interval`] contains the true time, as in Spanner's TrueTime API.
 
-mod abort;
 mod algorithm;
 mod bug_switch;
 mod clocks;
@@ -50,9 +49,7 @@ pub mod record;
 mod values;
 
 #[doc(hidden)]
-pub use abort::Abort;
-#[doc(hidden)]
-pub use algorithm::ANY_ROLE;
+pub use algorithm::{ANY_ROLE, LINKS, PROTOCOL_ERROR};
 pub use algorithm::{
     Algorithm, Allowed, Broken, Draw, Mutant, NoWatch, PANIC, Promise, Setup, SystemInfo, SystemOption, Watch,
     Workload, broken,

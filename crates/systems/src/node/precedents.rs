@@ -35,21 +35,21 @@ impl Precedents {
     }
 
     /// The current step establishes a fact, unless an earlier one did.
-    pub(crate) fn first(&mut self, fact: impl Hash, action: Arguments<'_>) {
+    pub fn first(&mut self, fact: impl Hash, action: Arguments<'_>) {
         if let Some(event) = self.current_step {
             self.steps.entry(hash(fact)).or_insert_with(|| Precedent { event, action: action.to_string() });
         }
     }
 
     /// The current step establishes a fact, in the place of any earlier one.
-    pub(crate) fn latest(&mut self, fact: impl Hash, action: Arguments<'_>) {
+    pub fn latest(&mut self, fact: impl Hash, action: Arguments<'_>) {
         if let Some(event) = self.current_step {
             self.steps.insert(hash(fact), Precedent { event, action: action.to_string() });
         }
     }
 
     /// The current step contradicts a fact.
-    pub(crate) fn cite(&mut self, fact: impl Hash) {
+    pub fn cite(&mut self, fact: impl Hash) {
         self.cited = self.steps.get(&hash(fact)).filter(|step| Some(step.event) != self.current_step).cloned();
     }
 

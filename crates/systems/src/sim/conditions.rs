@@ -69,19 +69,23 @@ pub struct Conditions {
     cluster: Cluster,
     links: Vec<LinkState>,
     nodes: Vec<NodeCondition>,
+    /// The nodes that crash and never restart.
+    pub(super) outages: Vec<(WindowId, NodeId)>,
 }
 
 impl Conditions {
     /// No faults.
     pub fn new(cluster: Cluster) -> Self {
         let nodes = cluster.len();
-        Self { cluster, links: vec![LinkState::default(); nodes * nodes], nodes: vec![NodeCondition::default(); nodes] }
+        let links = vec![LinkState::default(); nodes * nodes];
+        Self { cluster, links, nodes: vec![NodeCondition::default(); nodes], outages: Vec::new() }
     }
 
     /// Removes all faults.
     pub fn clear(&mut self) {
         self.links.fill(LinkState::default());
         self.nodes.fill(NodeCondition::default());
+        self.outages.clear();
     }
 
     /// The nodes of the system.

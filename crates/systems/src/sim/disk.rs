@@ -46,6 +46,8 @@ pub struct Disk {
     writes: VecDeque<Write>,
     /// The persists that the last crash lost, wholly or in part, each with the window that lied about it.
     pub(super) lost: Vec<(PersistId, Option<WindowId>)>,
+    /// Whether a fault has destroyed data that was reported as durable, since the node last started.
+    pub(super) has_destroyed_data: bool,
     /// When the most recent write will complete.
     pub busy_until: u64,
 }
@@ -131,6 +133,7 @@ impl Disk {
             let at = of as usize % self.safe.len();
             let bytes = frames.first().cloned().unwrap_or_else(|| Arc::from([]));
             self.safe[at] = Frame { bytes, of, log: self.safe[at].log, spoilt: true, torn: false };
+            self.has_destroyed_data = true;
             return false;
         }
         let mut left = cut.unwrap_or(usize::MAX);
@@ -186,6 +189,7 @@ impl Disk {
                 continue;
             }
             acted.extend(write.lied);
+            self.has_destroyed_data |= write.lied.is_some();
             self.lost.push((write.of, write.lied));
             if at == kept
                 && condition.scattering.is_none()
@@ -212,7 +216,7 @@ impl Disk {
     /// Erases the disk. Returns whether it held any data.
     pub fn wipe(&mut self) -> bool {
         let was = !self.safe.is_empty() || !self.writes.is_empty() || !self.blobs.is_empty();
-        *self = Self::default();
+        *self = Self { has_destroyed_data: self.has_destroyed_data || was, ..Self::default() };
         was
     }
 
@@ -245,6 +249,7 @@ impl Disk {
         let bit = bit as usize % (bytes.len() * 8);
         bytes[bit / 8] ^= 1 << (bit % 8);
         (frame.bytes, frame.spoilt) = (bytes.into(), true);
+        self.has_destroyed_data = true;
         true
     }
 

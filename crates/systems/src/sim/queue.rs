@@ -44,6 +44,20 @@ impl<T> Queue<T> {
         self.free.push(slot);
         self.slots[slot as usize].take().map(|happening| (time, happening))
     }
+
+    /// Removes the events that meet a condition, and returns them in no particular order. O(n).
+    pub fn extract(&mut self, is_extracted: impl Fn(&T) -> bool) -> Vec<T> {
+        let mut extracted = Vec::new();
+        self.heap.retain(|Reverse(entry)| {
+            let Some(happening) = self.slots[entry.slot as usize].take_if(|happening| is_extracted(happening)) else {
+                return true;
+            };
+            extracted.push(happening);
+            self.free.push(entry.slot);
+            false
+        });
+        extracted
+    }
 }
 
 #[cfg(test)]

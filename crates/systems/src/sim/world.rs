@@ -21,6 +21,7 @@ use std::collections::{BTreeSet, VecDeque};
 
 mod effects;
 mod faulty;
+mod fifo;
 mod final_reads;
 mod steps;
 mod surroundings;
@@ -135,7 +136,7 @@ enum Happening {
     Open(WindowId),
     Close(WindowId),
     Heal,
-    /// Keeps the time going for a program without timers.
+    /// Keeps the time going between the final reads, if no node has a timer.
     Tick,
 }
 
@@ -154,6 +155,8 @@ struct Machine {
     hopeless: bool,
     /// The window behind the last crash.
     crashed_by: Option<WindowId>,
+    /// The outage that keeps the node down for the rest of the run.
+    stopped_by: Option<WindowId>,
 }
 
 /// The simulated environment of the nodes.
@@ -188,8 +191,8 @@ struct World<'a> {
     config: &'a SimConfig,
     host: Host<'a>,
     env: Surroundings<'a>,
-    /// Whether the servers are a user's program.
-    is_program: bool,
+    system: &'a dyn System,
+    has_fifo_links: bool,
     reconfigurations: u64,
     faulty: Random,
     /// When the simulator next checks whether the servers have settled.
@@ -237,6 +240,7 @@ impl<'a> Surroundings<'a> {
             lost_until: None,
             hopeless: false,
             crashed_by: None,
+            stopped_by: None,
         };
         let machines = cluster.nodes().map(machine).collect();
         let windows = config.schedule.windows.clone();
@@ -282,7 +286,8 @@ impl<'a> World<'a> {
             config,
             host: Host::new(system, setup, config.seed, config.recording),
             env: Surroundings::new(system, config),
-            is_program: system.command().is_some(),
+            system,
+            has_fifo_links: system.has_fifo_links(&config.options),
             reconfigurations: 0,
             faulty: Random::stream(config.seed, "faults"),
             next_look: 0,
@@ -309,7 +314,7 @@ impl<'a> World<'a> {
             }
         }
         self.env.queue.push(self.config.active_ns, Happening::Heal);
-        if self.is_program {
+        if !self.system.clients_retry() {
             self.env.queue.push(self.config.active_ns, Happening::Tick);
         }
         for client in self.config.cluster.clients() {
@@ -324,7 +329,7 @@ impl<'a> World<'a> {
         let mut limit = self.config.active_ns + self.config.settle_ns;
         while let Some((time, happening)) = self.env.queue.pop() {
             // Servers can't settle while clients still call new operations.
-            if time > limit && self.is_program {
+            if time > limit && !self.system.clients_retry() {
                 self.env.clients.stop();
                 limit = self.last_progress() + self.config.settle_ns;
             } else if time > limit && self.is_at_work() && self.host.unsettled().is_some() && self.env.clients.stop() {
@@ -357,7 +362,7 @@ impl<'a> World<'a> {
                 && self.env.now >= self.next_look
                 && self.config.cluster.clients().all(|c| !self.host.operations().is_busy(c))
             {
-                if self.host.unsettled().is_none() && !self.read_last() {
+                if self.is_finished() {
                     return End::Done;
                 }
                 self.next_look = self.env.now + LOOK_EVERY;
@@ -366,11 +371,17 @@ impl<'a> World<'a> {
         End::Time
     }
 
+    /// Whether the servers have settled and the final reads are complete. Plans those reads when they are due.
+    fn is_finished(&mut self) -> bool {
+        if self.system.clients_retry() {
+            self.host.unsettled().is_none() && !self.read_last()
+        } else {
+            !self.read_remaining_keys() && self.host.unsettled().is_none()
+        }
+    }
+
     /// Lets all clients read all keys at the end. Returns whether they have something to read.
     fn read_last(&mut self) -> bool {
-        if self.is_program {
-            return self.read_remaining_keys();
-        }
         let keys: BTreeSet<&Value> =
             self.host.operations().performed().iter().filter_map(|of| of.operation.key.as_ref()).collect();
         let last: Vec<ClientOperation> = keys.into_iter().filter_map(|key| (self.env.about.last_read)(key)).collect();
@@ -466,7 +477,11 @@ impl<'a> World<'a> {
         for record in self.env.records.iter_mut().filter(|record| record.start_ns.is_some() && record.end_ns == 0) {
             record.end_ns = now;
         }
-        let liveness = (!self.host.is_aborted()).then(|| self.stuck(end).map_or(Ok(()), Err));
+        for outage in self.env.machines.iter().filter_map(|machine| machine.stopped_by) {
+            self.env.records[outage].end_ns = now;
+        }
+
+        let liveness = self.liveness(end);
         let events = self.host.events();
         let mut observed = self.host.finish(&self.env, liveness);
         if let Some(record) = &mut observed.record {
@@ -495,6 +510,22 @@ impl World<'_> {
         self.config.cluster.clients().all(|client| successful.contains(&client))
     }
 
+    /// See [`Observed::liveness`].
+    fn liveness(&mut self, end: End) -> Option<Result<(), String>> {
+        if self.host.is_aborted() {
+            return None;
+        }
+
+        let had_time = self.env.healed && end != End::Events;
+        let is_behind = had_time && !self.host.check_at_end(self.env.now);
+        match self.stuck(end) {
+            Some(problem) => Some(Err(problem)),
+            // The watch has reported that under its own name.
+            None if is_behind => None,
+            None => Some(Ok(())),
+        }
+    }
+
     /// Why the run violates liveness: a client or a kind of operation without success after all faults had healed,
     /// servers that do not settle, or events or elections without end.
     fn stuck(&self, end: End) -> Option<String> {
@@ -504,7 +535,7 @@ impl World<'_> {
         };
         match end {
             End::Events => Some(format!("the run was stopped after {} events", self.host.events())),
-            End::Time | End::Done if self.is_program => self.unreadable_keys(),
+            End::Time | End::Done if !self.system.clients_retry() => self.unreadable_keys(),
             End::Time | End::Done if self.env.healed => {
                 never_successful(self.host.operations().performed(), self.config.active_ns, self.config.cluster)
                     .map(|what| format!("{what} after all faults had healed"))

@@ -2,13 +2,11 @@
 //!
 //! This also exposes state that survives `init` in a reused process.
 
+use super::coverage::ProgramCoverage;
 use super::process::SteppedProcess;
 use super::session::{Pool, Transcript};
-use crate::maelstrom::message::excerpt;
+use crate::maelstrom::message::{contrast, excerpt};
 use std::collections::BTreeMap;
-
-/// How many characters before a difference are shown.
-const CONTEXT: usize = 120;
 
 /// What repeating the steps of a run has shown.
 #[doc(hidden)]
@@ -18,8 +16,8 @@ pub struct ProgramAudit {
     pub difference: Option<String>,
     /// The standard error of each node.
     pub logs: BTreeMap<String, String>,
-    /// Whether a write has succeeded in this run.
-    pub has_written: bool,
+    /// What the run has exercised.
+    pub coverage: ProgramCoverage,
 }
 
 pub(super) fn audit(pool: &Pool, transcripts: Vec<Transcript>) -> Result<ProgramAudit, String> {
@@ -44,11 +42,7 @@ fn first_difference(process: &mut SteppedProcess, transcript: &Transcript) -> Op
         // Both end with `done`, so neither is a prefix of the other.
         let (first, second) = step.output.lines().zip(again.lines()).find(|(first, second)| first != second)?;
 
-        let common = first.chars().zip(second.chars()).take_while(|(one, other)| one == other).count();
-        let [first, second] = [first, second].map(|line| match common.saturating_sub(CONTEXT) {
-            0 => excerpt(line),
-            skipped => format!("…{}", excerpt(&String::from_iter(line.chars().skip(skipped)))),
-        });
+        let [first, second] = contrast(first, second);
         Some(format!(
             "the program is not deterministic: {} wrote another output in step {number} after its start; \
              input: {}; in the run: {first}; in a new process: {second}; \

@@ -1,5 +1,6 @@
 //! A simulated client. It sends each request once, and moves to the next node if its own is unavailable or silent.
 
+use super::coverage::CasResponse;
 use super::session::{self, PendingRequest, Pool, Session};
 use crate::maelstrom::message::Message;
 use crate::maelstrom::requests::{self, RawResponse};
@@ -12,7 +13,6 @@ use crate::runner::{CallError, lock};
 use causet_checkers::history::Value;
 use std::any::Any;
 use std::fmt;
-use std::sync::atomic::Ordering;
 use std::sync::{Arc, Mutex};
 
 const TIMEOUT: Timer = Timer::new("timeout");
@@ -37,6 +37,10 @@ impl Client {
         session.last_request += 1;
         let id = session.last_request;
         session.pending.insert(self.me, PendingRequest { id, operation: operation.clone() });
+        session.coverage.add_request(self.server);
+        if operation.function == "cas" {
+            session.coverage.cas_responses.get_or_insert_default();
+        }
 
         let mut body = requests::request(self.pool.program.workload.id, operation);
         body["msg_id"] = id.into();
@@ -51,19 +55,38 @@ impl Client {
         let is_answered = |pending: &&PendingRequest| Some(pending.id) == message.in_reply_to();
         let operation = lock(&self.session).pending.get(&self.me).filter(is_answered)?.operation.clone();
         let response = RawResponse { request: operation.function.to_string(), message };
-        if response.is_unavailable() {
-            self.move_on();
-        }
-
-        Some(match requests::outcome(self.pool.program.workload.id, &operation, response) {
-            Ok(output) => {
-                let has_written = !only_reads(&operation) && output != Value::Bool(false);
-                self.pool.has_written.fetch_or(has_written, Ordering::Relaxed);
-                Response::Ok(output)
-            }
+        let is_unavailable = response.is_unavailable();
+        let is_unsupported = response.is_unsupported();
+        let outcome = match requests::outcome(self.pool.program.workload.id, &operation, response) {
+            Ok(output) => Response::Ok(output),
             Err(CallError::Failed(_)) => Response::Fail,
             Err(_) => Response::Unknown,
-        })
+        };
+
+        self.count(&operation, &outcome, is_unavailable, is_unsupported);
+        if is_unavailable {
+            self.move_on();
+        }
+        Some(outcome)
+    }
+
+    fn count(&self, operation: &ClientOperation, outcome: &Response, is_unavailable: bool, is_unsupported: bool) {
+        let coverage = &mut lock(&self.session).coverage;
+        let has_written =
+            !only_reads(operation) && matches!(outcome, Response::Ok(output) if *output != Value::Bool(false));
+        coverage.has_written |= has_written;
+        if *outcome != Response::Unknown {
+            coverage.add_decision(self.server);
+        }
+
+        if operation.function == "cas" && !is_unavailable {
+            let response = match (has_written, is_unsupported) {
+                (true, _) => CasResponse::Succeeded,
+                (false, true) => CasResponse::Unsupported,
+                (false, false) => CasResponse::Other,
+            };
+            coverage.cas_responses.get_or_insert_default().insert(response);
+        }
     }
 
     fn move_on(&mut self) {

@@ -32,11 +32,13 @@ pub(super) struct StepPipes {
     /// `None` once it is closed.
     input: Option<ChildStdin>,
     output: BufReader<ChildStdout>,
+    has_answered_init: bool,
+    has_used_host: bool,
 }
 
 impl StepPipes {
     pub(super) fn new(input: ChildStdin, output: ChildStdout) -> Self {
-        Self { input: Some(input), output: BufReader::new(output) }
+        Self { input: Some(input), output: BufReader::new(output), has_answered_init: false, has_used_host: false }
     }
 
     fn write(&mut self, line: &str) {
@@ -51,7 +53,10 @@ impl StepPipes {
 
         let mut step = StepOutput::default();
         while !matches!(step.outputs.last(), Some(Output::ToHost(HostRequest::Done { .. }))) {
-            step.outputs.push(self.read(&mut step.text)?);
+            let output = self.read(&mut step.text)?;
+            self.has_answered_init |= matches!(output, Output::ToHost(HostRequest::InitOk { .. }));
+            self.has_used_host |= !output.is_ordinary();
+            step.outputs.push(output);
         }
 
         match String::from_utf8_lossy(self.output.buffer()).trim() {
@@ -123,9 +128,12 @@ impl SteppedProcess {
         self.pipes.input = None;
 
         let mut text = String::new();
-        std::iter::from_fn(|| self.pipes.read(&mut text).ok()).any(|output| {
-            !matches!(output, Output::ToOther(_) | Output::ToHost(HostRequest::InitOk { reusable: None }))
-        })
+        std::iter::from_fn(|| self.pipes.read(&mut text).ok()).any(|output| !output.is_ordinary())
+    }
+
+    /// Whether the node has answered `init` without knowing of its host.
+    pub(super) fn is_ordinary(&self) -> bool {
+        self.pipes.has_answered_init && !self.pipes.has_used_host
     }
 
     fn allow(&self, time: Duration) {

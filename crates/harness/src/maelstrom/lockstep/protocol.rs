@@ -1,5 +1,6 @@
 //! The messages between a node and its host.
 
+use super::reports::{Canonical, Integer, Position, Reported};
 use crate::maelstrom::message::{Message, excerpt};
 use crate::maelstrom::network::HOST;
 use serde::{Deserialize, Serialize};
@@ -24,6 +25,14 @@ pub(super) enum HostRequest {
         after: Option<Delay>,
     },
     Persist(Persist),
+    Agree(Reported<Canonical>),
+    Promise(Reported<Position>),
+    Recovered(Reported<Position>),
+    Progress(Reported<Integer>),
+    Sometimes {
+        name: String,
+        holds: bool,
+    },
     Done {
         role: Option<String>,
     },
@@ -84,6 +93,11 @@ impl Output {
 
         let request = serde_json::from_value(message.body);
         request.map(Self::ToHost).map_err(|error| format!("sent `host` an invalid message, {error}: {}", excerpt(line)))
+    }
+
+    /// Whether an ordinary node of Maelstrom's protocol might write this.
+    pub(super) fn is_ordinary(&self) -> bool {
+        matches!(self, Self::ToOther(_) | Self::ToHost(HostRequest::InitOk { reusable: None }))
     }
 }
 

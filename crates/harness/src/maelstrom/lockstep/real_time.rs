@@ -106,7 +106,15 @@ impl RealTimeHost {
                         file.sync_data().map_err(in_file)?;
                         ready.push_back(protocol::persist_ok(&self.node, write.msg_id));
                     }
-                    Output::ToHost(HostRequest::Done { .. }) => {}
+                    // Only the simulator checks invariants.
+                    Output::ToHost(
+                        HostRequest::Agree(_)
+                        | HostRequest::Promise(_)
+                        | HostRequest::Recovered(_)
+                        | HostRequest::Progress(_)
+                        | HostRequest::Sometimes { .. }
+                        | HostRequest::Done { .. },
+                    ) => {}
                 }
             }
         }

@@ -2,6 +2,7 @@
 
 use super::process::SteppedProcess;
 use super::protocol::{self, Delay, HostRequest, Output, Persist};
+use super::reports::{Claim, Integer, NodeReport, Reported};
 use super::session::{self, Pool, RecordedStep, Session, Transcript};
 use crate::formats::bodies;
 use crate::maelstrom::message::{Message, excerpt};
@@ -10,8 +11,8 @@ use crate::maelstrom::requests::{self, RawResponse};
 use crate::maelstrom::step::StepError;
 use crate::node::host::HostInput;
 use crate::node::{
-    Abort, AnyNode, Barrier, Broken, Bytes, Cluster, Effect, Effects, Hand, NodeId, Role, Setup, SpanToken, Timer,
-    Values, codec, recover,
+    AnyNode, Barrier, Broken, Bytes, Cluster, Effect, Effects, Hand, MILLISECOND, NodeId, PANIC, PROTOCOL_ERROR, Role,
+    Setup, SpanToken, Timer, Values, codec, recover,
 };
 use crate::runner::{CallError, lock, quote_log};
 use serde_json::json;
@@ -29,6 +30,12 @@ pub(super) const ANSWERED: &str = "answered";
 
 const LEADER: &str = "leader";
 
+/// How often timers may set each other within one millisecond. Steps take no simulated time, so such a loop need never end.
+const MAX_TIMER_CHAIN: u32 = 10_000;
+
+const ORDINARY_NODE: &str = "answered `init` but never wrote to `host`, like an ordinary Maelstrom node; \
+    test it with `causet run --bin`, or see `causet explain lockstep` for what `simulate` needs";
+
 type StepEffects<'a> = Effects<'a, Bytes, Bytes>;
 
 pub(super) struct Server {
@@ -45,14 +52,27 @@ pub(super) struct Server {
     writes: BTreeMap<Barrier, i64>,
     /// By `msg_id`: the spans of the requests of clients that have no response yet.
     requests: BTreeMap<i64, SpanToken>,
+    /// The reports of the last step.
+    reports: Vec<NodeReport>,
+    /// By name: the greatest `progress` of this incarnation.
+    progress: BTreeMap<&'static str, Integer>,
+    timer_chain: TimerChain,
     transcript: Option<Transcript>,
     failure: Option<Broken>,
+}
+
+/// The steps within one millisecond in which a timer expired, and set one that is due in less than a millisecond.
+#[derive(Default)]
+struct TimerChain {
+    millisecond: u64,
+    length: u32,
 }
 
 impl Server {
     pub(super) fn new(pool: Arc<Pool>, session: Arc<Mutex<Session>>, setup: &Setup) -> Self {
         let name = setup.cluster.name(setup.me).to_string();
         let is_audited = lock(&pool.transcripts).is_some();
+        lock(&session).coverage.add_node(setup.me, setup.cluster.name(setup.me));
         Self {
             transcript: is_audited.then(|| Transcript { node: name.clone(), steps: Vec::new(), last_log: None }),
             pool,
@@ -64,8 +84,19 @@ impl Server {
             role: None,
             writes: BTreeMap::new(),
             requests: BTreeMap::new(),
+            reports: Vec::new(),
+            progress: BTreeMap::new(),
+            timer_chain: TimerChain::default(),
             failure: None,
         }
+    }
+
+    pub(super) fn reports(&self) -> &[NodeReport] {
+        &self.reports
+    }
+
+    pub(super) fn progress(&self, name: &str) -> Option<Integer> {
+        self.progress.get(name).copied()
     }
 
     /// The message for an input; `None` if the process does not see it.
@@ -108,7 +139,7 @@ impl Server {
         Message::new(ADMIN, &self.name, protocol::init(body, seed, records))
     }
 
-    fn perform(&mut self, line: &str, effects: &mut StepEffects<'_>) -> Result<(), StepError> {
+    fn perform(&mut self, input: &HostInput, line: &str, effects: &mut StepEffects<'_>) -> Result<(), StepError> {
         let running = self.process.take().or_else(|| lock(&self.pool.idle).pop());
         let process = running.map_or_else(|| self.pool.start_process(), Ok);
         let process = process.map_err(|problem| StepError::Protocol(format!("did not start: {problem}")))?;
@@ -117,7 +148,35 @@ impl Server {
         if let Some(transcript) = &mut self.transcript {
             transcript.steps.push(RecordedStep { input: line.to_owned(), output: step.text });
         }
+        if matches!(input, HostInput::Timer { .. }) {
+            self.follow_timer_chain(&step.outputs, effects.elapsed()).map_err(StepError::Protocol)?;
+        }
         self.interpret(step.outputs, effects).map_err(StepError::Protocol)
+    }
+
+    /// Checks that the step of a timer does not belong to a loop in which the clock stands still.
+    fn follow_timer_chain(&mut self, outputs: &[Output], now_ns: u64) -> Result<(), String> {
+        let immediate = outputs.iter().find_map(|output| match output {
+            Output::ToHost(HostRequest::SetTimer { name, after: Some(Delay(after)), .. }) if after.as_millis() == 0 => {
+                Some(name)
+            }
+            _ => None,
+        });
+        let Some(name) = immediate else { return Ok(()) };
+
+        let millisecond = now_ns / MILLISECOND;
+        if millisecond != self.timer_chain.millisecond {
+            self.timer_chain = TimerChain { millisecond, length: 0 };
+        }
+        self.timer_chain.length += 1;
+        if self.timer_chain.length < MAX_TIMER_CHAIN {
+            return Ok(());
+        }
+        Err(format!(
+            "keeps the simulated clock from advancing: it set the timer `{}` again and again within one millisecond; \
+             give it an `after` of at least 1",
+            excerpt(name)
+        ))
     }
 
     fn interpret(&mut self, outputs: Vec<Output>, effects: &mut StepEffects<'_>) -> Result<(), String> {
@@ -151,7 +210,10 @@ impl Server {
 
     fn serve(&mut self, request: HostRequest, effects: &mut StepEffects<'_>) -> Result<(), String> {
         match request {
-            HostRequest::InitOk { reusable } => self.is_reusable = Some(reusable.unwrap_or(false)),
+            HostRequest::InitOk { reusable } => {
+                self.is_reusable = Some(reusable.unwrap_or(false));
+                lock(&self.session).has_started = true;
+            }
             HostRequest::SetTimer { name, key, after } => {
                 let timer = Timer::keyed(self.pool.intern(&name)?, key.unwrap_or(0) as u64);
                 match after {
@@ -164,6 +226,16 @@ impl Server {
                 let barrier = if write.replace { effects.rewrite(frames) } else { effects.persist(frames) };
                 self.writes.insert(barrier, write.msg_id);
             }
+            HostRequest::Agree(Reported { name, key, value }) => self.report(&name, Claim::Agree { key, value })?,
+            HostRequest::Promise(Reported { name, key, value }) => self.report(&name, Claim::Promise { key, value })?,
+            HostRequest::Recovered(Reported { name, key, value }) => {
+                self.report(&name, Claim::Recovered { key, value })?;
+            }
+            HostRequest::Progress(Reported { key, .. }) if key != Default::default() => {
+                return Err("sent `progress` with a `key`, which it does not have; use several names".to_owned());
+            }
+            HostRequest::Progress(Reported { name, value, .. }) => self.report(&name, Claim::Progress(value))?,
+            HostRequest::Sometimes { name, holds } => self.report(&name, Claim::Sometimes { holds })?,
             HostRequest::Done { role } => {
                 let leads = role.as_deref() == Some(LEADER);
                 if leads != (self.role.as_deref() == Some(LEADER)) {
@@ -172,6 +244,17 @@ impl Server {
                 self.role = role;
             }
         }
+        Ok(())
+    }
+
+    /// Keeps a report for the watch. It has no effect, so the run is the same without it.
+    fn report(&mut self, name: &str, claim: Claim) -> Result<(), String> {
+        let name = self.pool.intern(name)?;
+        if let Claim::Progress(value) = claim {
+            let greatest = self.progress.entry(name).or_insert(value);
+            *greatest = value.max(*greatest);
+        }
+        self.reports.push(NodeReport { name, claim });
         Ok(())
     }
 
@@ -200,14 +283,19 @@ impl Server {
     }
 
     fn fail(&mut self, error: &StepError, input: &str) {
+        let is_ordinary = self.process.as_ref().is_some_and(SteppedProcess::is_ordinary);
         let log = self.process.take().map(SteppedProcess::into_log).unwrap_or_default();
         let (name, input, words) = (&self.name, excerpt(input.trim_end()), quote_log(&log));
-        let kind = match error {
-            StepError::Exited if self.is_reusable.is_some() => Abort::Exit,
-            _ => Abort::Protocol,
+
+        let mut session = lock(&self.session);
+        let is_panic = matches!(error, StepError::Exited) && session.has_started;
+        session.is_aborted = !is_panic;
+        let detail = match error {
+            StepError::TimedOut if is_ordinary => format!("{name} {ORDINARY_NODE}"),
+            _ => format!("{name} {error}; last input: {input}; standard error: {words}"),
         };
 
-        self.failure = Some(kind.with(format!("{name} {error}; last input: {input}; standard error: {words}")));
+        self.failure = Some(Broken { invariant: if is_panic { PANIC } else { PROTOCOL_ERROR }, detail });
         if let Some(transcript) = &mut self.transcript {
             transcript.last_log = Some(log);
         }
@@ -216,11 +304,12 @@ impl Server {
 
 impl AnyNode for Server {
     fn step(&mut self, input: &HostInput, hand: Hand<'_>, out: &mut Vec<Effect<Bytes, Bytes>>) -> bool {
+        self.reports.clear();
         let mut effects = Effects::new(hand);
         let message = self.translate(input, &mut effects);
         if let Some(message) = &message {
             let line = protocol::input_line(message, Duration::from_nanos(effects.elapsed()));
-            if let Err(error) = self.perform(&line, &mut effects) {
+            if let Err(error) = self.perform(input, &line, &mut effects) {
                 self.fail(&error, &line);
                 return false;
             }

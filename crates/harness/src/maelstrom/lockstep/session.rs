@@ -1,5 +1,6 @@
 //! What the nodes of a simulated program share: the processes of all runs, and the pending operations of one run.
 
+use super::coverage::ProgramCoverage;
 use super::process::SteppedProcess;
 use crate::formats::bodies;
 use crate::lock;
@@ -8,8 +9,8 @@ use crate::maelstrom::message::{Message, excerpt};
 use crate::node::{ClientOperation, NodeId, Values};
 use causet_checkers::budget::Stop;
 use std::collections::{BTreeMap, BTreeSet};
-use std::sync::Mutex;
 use std::sync::atomic::AtomicBool;
+use std::sync::{Arc, Mutex};
 
 /// The simulator needs static names, which are never freed.
 const MAX_NAMES: usize = 4096;
@@ -36,8 +37,12 @@ pub(super) struct Pool {
     pub idle: Mutex<Vec<SteppedProcess>>,
     /// The incarnations that have ended, while a run is audited.
     pub transcripts: Mutex<Option<Vec<Transcript>>>,
-    pub has_written: AtomicBool,
+    /// Of the runs that have ended since it was last taken.
+    pub coverage: Mutex<ProgramCoverage>,
+    /// Whether a node has sent a report that could be wrong.
+    pub has_invariants: AtomicBool,
     names: Mutex<BTreeSet<&'static str>>,
+    invariants: Mutex<BTreeSet<&'static str>>,
 }
 
 impl Pool {
@@ -47,8 +52,10 @@ impl Pool {
             stop,
             idle: Mutex::default(),
             transcripts: Mutex::default(),
-            has_written: AtomicBool::new(false),
+            coverage: Mutex::default(),
+            has_invariants: AtomicBool::new(false),
             names: Mutex::default(),
+            invariants: Mutex::default(),
         }
     }
 
@@ -56,7 +63,7 @@ impl Pool {
         SteppedProcess::start(self.program.command(), &self.stop).map_err(|error| self.program.not_started(&error))
     }
 
-    /// The static form of the name of a timer or a message. An error continues a sentence about the node.
+    /// The static form of the name of a timer, a message or a report. An error continues a sentence about the node.
     pub(super) fn intern(&self, name: &str) -> Result<&'static str, String> {
         let mut names = lock(&self.names);
         if let Some(known) = names.get(name) {
@@ -64,8 +71,8 @@ impl Pool {
         }
         if name.len() > MAX_NAME_BYTES || names.len() == MAX_NAMES {
             return Err(format!(
-                "exceeded the limit of {MAX_NAMES} timer names and message types of {MAX_NAME_BYTES} bytes with {:?}; \
-                 use `key` to tell timers apart",
+                "exceeded the limit of {MAX_NAMES} timer names, report names and message types of {MAX_NAME_BYTES} bytes \
+                 with {:?}; use `key` to tell timers or reports apart",
                 excerpt(name)
             ));
         }
@@ -73,6 +80,15 @@ impl Pool {
         let name: &'static str = name.to_owned().leak();
         names.insert(name);
         Ok(name)
+    }
+
+    /// The static name of an invariant, from the type of a report and its interned name.
+    pub(super) fn invariant(&self, kind: &str, name: &str) -> &'static str {
+        let invariant = format!("{kind} {name}");
+        let mut invariants = lock(&self.invariants);
+        let invariant = invariants.get(&*invariant).copied().unwrap_or_else(|| invariant.leak());
+        invariants.insert(invariant);
+        invariant
     }
 
     /// See [`crate::node::AnyNode::describe`].
@@ -83,11 +99,38 @@ impl Pool {
 }
 
 /// The state of one run.
-#[derive(Default)]
 pub(super) struct Session {
+    pool: Arc<Pool>,
     /// Requests are numbered across all clients, as in `causet run`.
     pub last_request: i64,
     pub pending: BTreeMap<NodeId, PendingRequest>,
+    /// Whether a node has completed the step of `init`, which shows that the program can start.
+    pub has_started: bool,
+    /// Whether a protocol error or a stop has ended the run.
+    pub is_aborted: bool,
+    pub coverage: ProgramCoverage,
+}
+
+impl Session {
+    pub(super) fn new(pool: &Arc<Pool>) -> Arc<Mutex<Self>> {
+        Arc::new(Mutex::new(Self {
+            pool: pool.clone(),
+            last_request: 0,
+            pending: BTreeMap::new(),
+            has_started: false,
+            is_aborted: false,
+            coverage: ProgramCoverage::default(),
+        }))
+    }
+}
+
+/// The end of the run.
+impl Drop for Session {
+    fn drop(&mut self) {
+        if !self.is_aborted {
+            lock(&self.pool.coverage).add_run(std::mem::take(&mut self.coverage));
+        }
+    }
 }
 
 pub(super) struct PendingRequest {

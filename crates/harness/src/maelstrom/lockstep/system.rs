@@ -2,11 +2,13 @@
 
 use super::audit::{ProgramAudit, audit};
 use super::client::Client;
+use super::coverage::ProgramCoverage;
+use super::invariants::Invariants;
 use super::server::{ANSWERED, ELECTED, STEP_DOWN, STORED, Server};
 use super::session::{Pool, Session};
 use super::workloads;
 use crate::maelstrom::NodeProgram;
-use crate::node::{ANY_ROLE, Allowed, AnyNode, AnyWatch, NoWatch, Setup, System, SystemInfo, SystemOption};
+use crate::node::{ANY_ROLE, Allowed, AnyNode, AnyWatch, LINKS, Setup, System, SystemInfo, SystemOption};
 use crate::registry::Entry;
 use crate::runner::{self, lock};
 use causet_checkers::budget::Stop;
@@ -41,6 +43,7 @@ const TOLERATED: &[&str] = &[
     "slow-disk",
     "power-failure",
     "crash-sending",
+    "outage",
 ];
 
 /// A program that speaks the lockstep protocol.
@@ -73,7 +76,7 @@ impl SimulatedProgram {
         let id = program.name().replace(|letter: char| !letter.is_alphanumeric() && letter != '_', "-").leak();
         let about = Box::leak(Box::new(SystemInfo {
             entry: Entry { id, ..of_workload.entry },
-            options: &[OP_TIMEOUT],
+            options: &[OP_TIMEOUT, LINKS],
             roles: &[(ANY_ROLE, "the `role` in the node's last `done`")],
             tolerates: TOLERATED,
             triggers: &[ELECTED, STORED, ANSWERED],
@@ -84,7 +87,8 @@ impl SimulatedProgram {
         let pool = Arc::new(Pool::new(program, stop.clone()));
         let first = pool.start_process()?;
         lock(&pool.idle).push(first);
-        Ok(Box::leak(Box::new(Self { about, command: command.into(), pool, session: Arc::default() })))
+        let session = Session::new(&pool);
+        Ok(Box::leak(Box::new(Self { about, command: command.into(), pool, session })))
     }
 
     /// Performs a run, and then repeats its steps in new processes. No other run may be in progress.
@@ -93,16 +97,15 @@ impl SimulatedProgram {
     /// The program can't be started again.
     pub fn audited<T>(&self, run: impl FnOnce() -> T) -> Result<(T, ProgramAudit), String> {
         *lock(&self.pool.transcripts) = Some(Vec::new());
-        let had_written = self.pool.has_written.swap(false, Ordering::Relaxed);
+        self.take_coverage();
         let result = run();
-        let has_written = self.pool.has_written.fetch_or(had_written, Ordering::Relaxed);
         let transcripts = lock(&self.pool.transcripts).take().unwrap_or_default();
-        Ok((result, ProgramAudit { has_written, ..audit(&self.pool, transcripts)? }))
+        Ok((result, ProgramAudit { coverage: self.take_coverage(), ..audit(&self.pool, transcripts)? }))
     }
 
-    /// Whether a write has succeeded in any run.
-    pub fn has_written(&self) -> bool {
-        self.pool.has_written.load(Ordering::Relaxed)
+    /// What the runs since the last call, or since the last audit, have exercised.
+    pub fn take_coverage(&self) -> ProgramCoverage {
+        std::mem::take(&mut lock(&self.pool.coverage))
     }
 
     /// Kills the processes that wait for another run.
@@ -124,8 +127,8 @@ impl System for SimulatedProgram {
         Box::new(Client::new(self.pool.clone(), self.session.clone(), setup, setup.time(self.about, OP_TIMEOUT.name)))
     }
 
-    fn watch(&self, _: &Setup) -> Box<dyn AnyWatch> {
-        NoWatch::erased::<Server>()
+    fn watch(&self, setup: &Setup) -> Box<dyn AnyWatch> {
+        Box::new(Invariants::new(self.pool.clone(), self.session.clone(), setup.cluster))
     }
 
     fn command(&self) -> Option<&[String]> {
@@ -133,6 +136,37 @@ impl System for SimulatedProgram {
     }
 
     fn for_one_run(&self) -> Option<Box<dyn System>> {
-        Some(Box::new(Self { session: Arc::default(), ..self.clone() }))
+        Some(Box::new(Self { session: Session::new(&self.pool), ..self.clone() }))
+    }
+
+    fn clients_retry(&self) -> bool {
+        false
+    }
+
+    /// Maelstrom's protocol does not ask for that.
+    fn recognizes_repeated_requests(&self) -> bool {
+        false
+    }
+
+    fn has_fifo_links(&self, options: &[(String, String)]) -> bool {
+        options.iter().rfind(|(name, _)| name == LINKS.name).is_some_and(|(_, value)| value == "fifo")
+    }
+
+    /// Each restart would cost a new process, and mostly end in the same exit.
+    fn survives_panics(&self) -> bool {
+        false
+    }
+
+    fn has_invariants(&self) -> bool {
+        self.pool.has_invariants.load(Ordering::Relaxed)
+    }
+
+    /// Each is a round trip to another process.
+    fn has_slow_steps(&self) -> bool {
+        true
+    }
+
+    fn triggers_count_operations(&self) -> bool {
+        true
     }
 }

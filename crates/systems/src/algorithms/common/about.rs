@@ -133,7 +133,8 @@ pub(crate) const TRANSFER: SystemOption = SystemOption {
 /// Whether a seed draws a value for an option. A draw for one that came later would change the runs of released seeds.
 #[doc(hidden)]
 pub fn is_drawn(about: &SystemInfo, option: &SystemOption) -> bool {
-    option.name != TRANSFER.name && (about.entry.id, option.name) != ("chain", PIECE.name)
+    ![TRANSFER.name, crate::node::LINKS.name].contains(&option.name)
+        && (about.entry.id, option.name) != ("chain", PIECE.name)
 }
 
 /// The option that limits [`super::Proposals`].

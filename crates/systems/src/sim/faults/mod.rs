@@ -22,6 +22,7 @@ mod lost_write;
 mod membership;
 mod misdirect;
 mod one_way;
+mod outage;
 mod partition;
 mod pause;
 mod power_failure;
@@ -86,7 +87,7 @@ pub struct FaultKnob {
     pub range: (f64, f64),
 }
 
-/// All kinds of faults.
+/// All kinds of faults that heal. [`by_id`] also finds `outage`.
 pub static ALL: &[&Fault] = &[
     &partition::FAULT,
     &one_way::FAULT,
@@ -120,9 +121,31 @@ pub static ALL: &[&Fault] = &[
     &clock_error::FAULT,
 ];
 
+/// [`ALL`], and the kinds that a run has only if they are named.
+#[doc(hidden)]
+pub fn known() -> impl Iterator<Item = &'static Fault> {
+    ALL.iter().copied().chain([&outage::FAULT])
+}
+
 /// The fault of an id.
 pub fn by_id(id: &str) -> Option<&'static Fault> {
-    ALL.iter().copied().find(|fault| fault.entry.id == id)
+    known().find(|fault| fault.entry.id == id)
+}
+
+/// The number of servers below which a kind of fault can't have an effect.
+#[doc(hidden)]
+pub fn fewest_servers(id: &str) -> u16 {
+    match id {
+        "ring" => 4,
+        "outage" => 3,
+        "stall" => 2,
+        _ => 1,
+    }
+}
+
+/// How many servers a majority can do without.
+pub(super) fn minority(cluster: Cluster) -> usize {
+    usize::from(cluster.members.saturating_sub(1) / 2)
 }
 
 /// Cuts the links from one side to the other, and those back if `both`. A server is on the side if it is named. A client that

@@ -84,6 +84,7 @@ impl World<'_> {
 
     /// Ends all faults permanently and restarts the nodes that are down.
     pub(super) fn heal(&mut self) {
+        self.host.end_faults();
         while let Some(id) = self.env.open.last().copied() {
             self.close(id);
         }
@@ -154,11 +155,17 @@ impl World<'_> {
                 (fault.hold)(id, &self.env.windows[id], &mut self.env.conditions);
             }
         }
-        if self.is_program {
-            // In Maelstrom's protocol, a node need not recognize a repeated request.
+        if !self.system.recognizes_repeated_requests() {
             let clients: Vec<NodeId> = self.config.cluster.clients().collect();
             self.env.conditions.links_of(&clients, |link| link.duplicate = None);
         }
+        if self.has_fifo_links {
+            self.keep_links_in_order();
+            // Otherwise the first messages of a node that restarts below would overtake those that have waited.
+            self.release_clogged();
+        }
+        self.begin_outages();
+
         for node in self.config.cluster.nodes() {
             let condition = *self.env.conditions.node(node);
             let of = &mut self.env.machines[node.index()];
@@ -179,6 +186,32 @@ impl World<'_> {
                 self.env.queue.push(self.env.now, Happening::Wake(node));
             }
         }
+        self.release_clogged();
+    }
+
+    /// Stops nodes for good. A majority remains, even if a role, a shrunk cluster or an edited file names more nodes.
+    fn begin_outages(&mut self) {
+        let cluster = self.config.cluster;
+        for (window, node) in std::mem::take(&mut self.env.conditions.outages) {
+            let stopped = self.env.machines.iter().filter(|machine| machine.stopped_by.is_some()).count();
+            let machine = &mut self.env.machines[node.index()];
+            if stopped == faults::minority(cluster)
+                || machine.stopped_by.is_some()
+                || cluster.role(node) != Role::Server
+            {
+                continue;
+            }
+
+            machine.stopped_by = Some(window);
+            self.env.records[window].activations += 1;
+            if self.host.is_up(node) {
+                self.crash(node, Some(window));
+            }
+        }
+    }
+
+    /// Sends the messages that have waited on links which deliver again.
+    fn release_clogged(&mut self) {
         let (free, clogged): (Vec<Parcel>, Vec<Parcel>) = std::mem::take(&mut self.env.clogged)
             .into_iter()
             .partition(|parcel| self.env.conditions.link(parcel.from, parcel.to).clogged.is_none());

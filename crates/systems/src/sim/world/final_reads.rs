@@ -1,7 +1,7 @@
-//! How the run of a user's program ends.
+//! How a run ends if its clients retry nothing, as those of a user's program.
 //!
-//! The simulator can't see whether its servers have settled, and its clients retry nothing. So each key is read until that
-//! succeeds, and liveness means that it does.
+//! Each key is read until that succeeds, and liveness means that it does. The servers then have the settling time to catch up,
+//! without clients.
 
 use super::*;
 

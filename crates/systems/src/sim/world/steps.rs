@@ -54,8 +54,19 @@ impl World<'_> {
         }
     }
 
-    /// Starts a node with the data on its disk.
+    /// Starts a node with the data on its disk, unless an outage has stopped it.
     pub(super) fn start(&mut self, node: NodeId) {
+        let machine = &mut self.env.machines[node.index()];
+        if machine.stopped_by.is_some() {
+            return;
+        }
+        if std::mem::take(&mut machine.disk.has_destroyed_data) {
+            self.host.note_destroyed_data(node);
+        }
+        if self.has_fifo_links && self.host.incarnation(node) > 0 {
+            self.reset_links_to(node);
+        }
+
         self.env.starts_step(node);
         let found = self.env.machines[node.index()].disk.found();
         self.env.deck.cue(User::Node(node), self.env.now, self.host.random(node));
