@@ -31,6 +31,16 @@ expect() { # expect CODE COMMAND…
     fi
 }
 
+expect_violation() { # expect_violation TEXT COMMAND…
+    local text=$1 output got=0
+    shift
+    output=$("$@" 2>&1) || got=$?
+    if [ "$got" -ne 1 ] || [[ $output != *"$text"* ]]; then
+        printf '%s\nexit code %s, expected 1 and "%s": %s\n' "$output" "$got" "$text" "$*"
+        exit 1
+    fi
+}
+
 # What `cargo test --workspace` runs besides Rust, a C compiler and a shell. With the word `programs` in CAUSET_SERVERS, a test
 # fails without its program, where it would be skipped.
 need_test_programs() {
