@@ -2,7 +2,7 @@
 
 use super::accesses::{SharedState, is_service};
 use super::anomaly::Anomaly;
-use super::content::is_json;
+use super::content::{is_json, may_be_encoded};
 use super::disturbances::{Disturbance, Disturbances, Trouble};
 use super::execution::{Act, EventId, Execution, MILLISECOND, Party};
 use super::from_history::interval;
@@ -39,8 +39,10 @@ pub(super) struct Clues<'c> {
     pub shown: Option<Route>,
     /// The writes that explain the result if they happened twice.
     pub repeatable: Vec<Route>,
-    /// `None` if the records do not say what messages carry.
+    /// `None` if the records do not say what messages carry, or if that can't be read.
     pub tracker: Option<Tracker<'c>>,
+    /// Whether servers seem to encode the values in their messages.
+    pub are_values_unreadable: bool,
     /// The way of the value of the anomaly.
     pub trail: Option<Trail>,
     pub shared: SharedState,
@@ -72,6 +74,7 @@ impl<'c> Clues<'c> {
             shared: SharedState::of(execution, last),
             trail: followed.and_then(|(tracker, value)| tracker.follow(value, &route(value.operation)?, until)),
             tracker,
+            are_values_unreadable: false,
             privacy,
             wrong,
             write,
@@ -79,7 +82,8 @@ impl<'c> Clues<'c> {
             repeatable: anomaly.doubled.iter().chain(&anomaly.repeatable).copied().filter_map(route).collect(),
             anomaly: anomaly.clone(),
         };
-        if clues.are_values_hidden() {
+        clues.are_values_unreadable = clues.are_values_hidden() || clues.are_messages_opaque(until);
+        if clues.are_values_unreadable {
             (clues.trail, clues.tracker) = (None, None);
         }
         Some(clues)
@@ -104,6 +108,29 @@ impl<'c> Clues<'c> {
         let writes = self.writes_like(trail).into_iter().take(MAX_SEARCHED);
         let seen: Vec<bool> = writes.filter_map(is_seen).take(MAX_SAMPLE).collect();
         seen.len() >= 2 && !seen.contains(&true)
+    }
+
+    /// Whether no value is ever seen to leave its server, although that server sent data that may encode it. Then the
+    /// records can't show that a message lacked a value.
+    fn are_messages_opaque(&self, until: EventId) -> bool {
+        let (Some(tracker), Some(trail)) = (&self.tracker, &self.trail) else { return false };
+        let execution = self.execution;
+        let Some(first) = trail.holdings.first().filter(|_| trail.source.is_none()) else { return false };
+
+        let mut later = execution.lanes[first.node].iter().filter(|id| (first.got..=until).contains(id));
+        if !later.any(|id| execution.is_between_servers(*id) && may_be_encoded(execution.content(*id))) {
+            return false;
+        }
+
+        // If other values are seen in messages, this one would have been seen too.
+        let writers = Writers::new(self.history, std::iter::empty(), &[]);
+        let is_seen_to_leave = |id: OperationId| {
+            let Some(route) = Route::of(self.history, execution, id, false) else { return false };
+            let until = execution.during(i64::MIN, execution.time(route.decision()) + AFTERMATH).end - 1;
+            let mut trails = writers.made_by(id).into_iter().filter_map(|value| tracker.follow(&value, &route, until));
+            trails.any(|trail| trail.source.is_some())
+        };
+        !self.writes_like(trail).into_iter().take(MAX_SAMPLE).any(is_seen_to_leave)
     }
 
     /// The successful writes like that of a trail, the nearest in time first.

@@ -3,8 +3,12 @@
 //! JSON has the numbers of the protocol too, and the same value may be written to several keys. So each number comes with
 //! its field, and with whether it is in the part of the message that is about a key.
 
+use crate::formats::json_value;
 use causet_checkers::history::Value;
 use causet_traces::carried::range;
+
+/// The length of the shortest text or list that is likely to be serialized data, and not a name or a tuple.
+const MIN_ENCODED_LENGTH: usize = 8;
 
 /// A number or a text in JSON.
 pub(super) struct Atom<'v> {
@@ -17,6 +21,23 @@ pub(super) struct Atom<'v> {
 
 pub(super) fn is_json(text: &str) -> bool {
     text.starts_with(['{', '['])
+}
+
+/// Whether JSON has a part that could hide a value, as base64 and a list of bytes do. This is a guess, and only withholds claims.
+pub(super) fn may_be_encoded(text: &str) -> bool {
+    is_json(text) && json_value(text).is_some_and(|json| has_opaque_part(&json))
+}
+
+fn has_opaque_part(json: &Value) -> bool {
+    // A long list of integers is recorded as its runs.
+    let is_number = |item: &Value| item.as_int().is_some() || item.as_str().and_then(range).is_some();
+    match json {
+        Value::Str(text) => text.len() >= MIN_ENCODED_LENGTH,
+        Value::List(items) if items.len() >= MIN_ENCODED_LENGTH && items.iter().all(is_number) => true,
+        Value::List(items) => items.iter().any(has_opaque_part),
+        Value::Map(fields) => fields.iter().any(|(_, value)| has_opaque_part(value)),
+        _ => false,
+    }
 }
 
 /// A number or a text, without quotes.

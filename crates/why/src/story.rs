@@ -71,6 +71,10 @@ pub(super) fn tell<'c>(clues: &'c Clues<'c>, ending: &Ending<'c>, blame: &Blame<
         })
     };
     let server = |route: &Route| Some(execution.name(route.server.filter(|_| !teller.presumes_servers())?).to_owned());
+    let mut summary = teller.summary(ending);
+    if clues.are_values_unreadable {
+        summary.push_str(" (the values in the servers' messages could not be read; they seem to be encoded)");
+    }
     filled!(Why {
         value: trail.map(|trail| trail.written.value.to_string()),
         holders: trail.into_iter().flat_map(|trail| clues.holders(trail)).map(holder).collect(),
@@ -87,7 +91,7 @@ pub(super) fn tell<'c>(clues: &'c Clues<'c>, ending: &Ending<'c>, blame: &Blame<
         undisturbed: blame.is_undisturbed,
         confidence: ending.confidence,
         basis: execution.basis,
-        summary: teller.summary(ending),
+        summary,
         misstep: teller.misstep(ending),
         steps: lines.into_iter().map(step).collect(),
         excerpt

@@ -416,6 +416,7 @@ impl Teller<'_> {
                 "the records do not show which server answered; trace the servers too"
             }
             _ if self.clues.wrong.witnesses.is_empty() => "only traces of the servers can show the cause",
+            _ if self.clues.are_values_unreadable => "send values as plain JSON to let them be followed",
             _ if self.clues.tracker.is_none() => {
                 "the traces do not say which values the messages carry; record `causet.values`"
             }
