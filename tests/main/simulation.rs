@@ -422,10 +422,55 @@ fn all_orders_of_a_small_cluster_are_tried() {
     }
 }
 
+/// The kinds of the faults in the `run.toml` of a short run of Raft.
+fn planned_faults(options: &str) -> Vec<String> {
+    let desk = Desk::new();
+    desk.run(&format!("simulate raft --quiet --out out {options}")).exits(0);
+    let run_file = desk.read("out/run.toml");
+    run_file.lines().filter_map(|line| Some(line.strip_prefix("kind = ")?.replace('"', ""))).collect()
+}
+
+#[test]
+fn a_list_of_faults_changes_what_the_seed_chooses() {
+    for options in ["--ops 50 --seed 1", "--ops 50 --seed 2", "--hard --seed 1", "--hard --seed 2", "--hard --seed 3"] {
+        let chosen = planned_faults(options);
+        assert_eq!(planned_faults(&format!("{options} --faults default")), chosen, "{options}");
+
+        let removed = chosen.last().unwrap();
+        let rest: Vec<String> = chosen.iter().filter(|kind| *kind != removed).cloned().collect();
+        assert_eq!(planned_faults(&format!("{options} --faults default,-{removed}")), rest, "{options}");
+    }
+
+    let with_outage = planned_faults("--ops 50 --beyond --faults default,-membership,outage");
+    assert_eq!(with_outage.last().unwrap(), "outage");
+}
+
+#[test]
+fn a_wrong_list_of_faults_is_rejected() {
+    for (list, message) in [
+        ("-crash,default", "can't begin with a minus"),
+        ("default,-crash=1", "removes one kind"),
+        ("default,-crahs", "crash"),
+        ("none,crash", "can't be combined"),
+    ] {
+        Desk::new().run(&format!("simulate raft --faults={list}")).exits(2).says(message);
+    }
+}
+
+#[test]
+fn a_ring_of_three_is_drawn_but_not_reported() {
+    let desk = Desk::new();
+    let small = "simulate raft --nodes 3 --ops 200 --out out --faults";
+    desk.run(&format!("{small} all,-membership --seeds 1..20")).exits(0).omits("ring (");
+    desk.run(&format!("{small} all,-membership")).omits("ring");
+    assert!(desk.read("out/run.toml").contains("\"ring\"") && !desk.read("out/run.toml").contains("outage"));
+    desk.run(&format!("{small} ring")).exits(3).says("--nodes 4").omits("try more");
+}
+
 #[test]
 #[ignore = "slow"]
 fn examples_of_faults_inject_them() {
-    faults::ALL.par_iter().step_by(crate::stride()).for_each(|fault| {
+    Vec::from_iter(faults::known()).par_iter().step_by(crate::stride()).for_each(|fault| {
         let example = fault.entry.example.strip_prefix("causet ").unwrap();
         Desk::new().run(&format!("{example} --quiet --out out")).assert_exit(&[0, 1], example);
     });

@@ -6,7 +6,7 @@
 
 use super::{Experiment, FaultChoice, JudgedBy, attempt};
 use crate::node::{Cluster, NodeId};
-use crate::sim::{FaultRecord, PlannedOperation, Schedule, When, Window, WindowId};
+use crate::sim::{FaultRecord, MILLISECOND, PlannedOperation, Schedule, When, Window, WindowId};
 
 /// The maximum number of runs; the result is the smallest failing run found until then.
 const MOST_RUNS: u32 = 1500;
@@ -51,6 +51,14 @@ pub fn shrink_while(experiment: &Experiment, has_time: &dyn Fn() -> bool) -> Exp
     if fails(&fixed) {
         best = fixed;
     }
+    // A slow system has time for few runs, so it begins with the cut that saves most.
+    if experiment.system.has_slow_steps()
+        && let Some((_, time_ns, _)) = run.observed.broken.iter().find(|(broken, ..)| broken.invariant == first.1)
+        && let Some(shorter) = ending_at(&best, *time_ns)
+        && fails(&shorter)
+    {
+        best = shorter;
+    }
     loop {
         let before = (best.schedule().windows.len(), best.planned.len());
         best = fewer_windows(best, &mut fails);
@@ -63,6 +71,23 @@ pub fn shrink_while(experiment: &Experiment, has_time: &dyn Fn() -> bool) -> Exp
         }
     }
     fewer_nodes(best, &mut fails)
+}
+
+/// The same run without the operations and faults that begin after a time; `None` if its operations are still drawn.
+fn ending_at(experiment: &Experiment, time_ns: u64) -> Option<Experiment> {
+    let mut shorter = experiment.clone();
+    // Without any planned operation, the workload would draw them again.
+    let earliest = shorter.planned.first()?.at_ns;
+    shorter.planned.retain(|planned| planned.at_ns <= time_ns.max(earliest));
+    shorter.active_ns = shorter.active_ns.min((time_ns + 1).next_multiple_of(MILLISECOND));
+
+    if let FaultChoice::Windows(schedule, _) = &mut shorter.faults {
+        let is_later = |window: &Window| matches!(window.when, When::At(start_ns) if start_ns > time_ns + 1);
+        while let Some(window) = schedule.windows.iter().position(is_later) {
+            *schedule = schedule.without(window);
+        }
+    }
+    Some(shorter)
 }
 
 /// The window that repeats a fault, just after the step that may have triggered it.

@@ -13,7 +13,7 @@ use causet_formats::edited::read_text;
 use causet_harness::maelstrom::SimulatedProgram;
 use causet_lab::FaultList;
 use causet_pipeline::{ProgramOptions, ProgramSimulation, require_faults};
-use causet_report::outcome::{Answer, LabReport, Report};
+use causet_report::outcome::{LabReport, Report};
 use causet_systems::algorithms;
 use std::ops::RangeInclusive;
 use std::path::{Path, PathBuf};
@@ -223,7 +223,7 @@ fn next(experiment: &Experiment, report: &Report) -> Vec<String> {
     };
     let command = |path: &String| match path.rsplit(['/', '\\']).next() {
         Some("history.jsonl") if experiment.system.command().is_some() => {
-            let result = report.results.first().filter(|result| result.answer == Answer::Violated)?;
+            let result = report.results.iter().find(|result| !result.counterexamples.is_empty())?;
             Some(format!("causet why {} --model {} --property {}", quoted(path), result.model, result.property))
         }
         Some("history.jsonl") if !algorithms::common::sends_commands(experiment.workload) => {

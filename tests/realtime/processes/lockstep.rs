@@ -20,7 +20,7 @@ fn a_correct_program_passes_under_all_faults() {
     // Its nodes talk only to clients, whose messages must not be duplicated.
     simulate(&desk, "--seeds 1..20 --faults all", "none")
         .exits(3)
-        .says_all(&["no seed failed", "never active: ring, duplicate"]);
+        .says_all(&["no seed failed", "never active: duplicate"]);
     simulate(&desk, "--faults crash@primary", "single-use").exits(0);
     simulate(&desk, "--faults crash@leader", "none").exits(3).says("never active");
 }
@@ -81,7 +81,18 @@ fn a_slow_program_is_live_whenever_its_workload_ends() {
 #[test]
 fn an_exit_does_not_hide_what_ended_the_search() {
     skip_without!(&["python3"]);
-    simulate(&desk(), "--seeds 1..100 --faults none", "exits-or-logs").exits(2).says_all(&["n1 exited", "no message"]);
+    simulate(&desk(), "--seeds 1..100 --faults none", "exits-or-logs").exits(1).says_all(&["n1 exited", "no message"]);
+}
+
+#[test]
+fn an_exit_is_a_violation_unless_the_program_cannot_start() {
+    skip_without!(&["python3"]);
+    let desk = desk();
+    let ran = simulate(&desk, "--seeds 1..2", "exits").exits(1).omits("✓");
+    ran.says_all(&["2 of 2 seeds failed", "panic: n1 exited", "last input: {", "is at work"]);
+
+    desk.write("lists.py", "raise SystemExit('no such option')");
+    simulate(&desk, "--seeds 1..2", "none").exits(2).says("no such option").omits("violated");
 }
 
 #[test]
@@ -111,7 +122,6 @@ fn assert_protocol_error(options: &str, mistake: &str, message: &str) {
 #[test]
 fn a_protocol_error_is_no_violation() {
     skip_without!(&["python3"]);
-    assert_protocol_error("--seeds 1..2", "exits", "n1 exited");
     assert_protocol_error("--seeds 1..1000000", "logs", "no message");
     assert_protocol_error("--shrink", "address", "`dest` is no node");
     assert_protocol_error("--seed 2", "timer", "`after` must be");

@@ -11,6 +11,8 @@ mod libpq;
 #[cfg(unix)]
 mod lockstep;
 #[cfg(unix)]
+mod lockstep_invariants;
+#[cfg(unix)]
 mod maelstrom;
 mod nodes;
 mod power;
