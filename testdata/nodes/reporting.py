@@ -1,7 +1,7 @@
 """A durable store on n1 that reports invariants, in the lockstep protocol. The arguments name its peculiarities.
 
-n1 regularly tells all nodes how many operations it has executed. If `reports.json` exists, each node also sends the reports
-that this file lists for it, whenever it starts.
+n1 regularly tells all nodes how many operations it has executed. If `reports.json` exists, each node also sends the
+reports that this file lists for it, whenever it starts.
 """
 
 import json
