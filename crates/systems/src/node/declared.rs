@@ -51,7 +51,7 @@ impl Declared {
         let has_succeeded = |at: usize| matches!(performed[at].outcome, Response::Ok(_));
         let mut last_reads: BTreeMap<(NodeId, Option<&Value>), usize> = BTreeMap::new();
         for (at, of) in performed.iter().enumerate() {
-            if all[at].needs_final_reads() && only_reads(promises, of) {
+            if all[at].needs_final_reads() && only_reads(promises, &call_of(of)) {
                 let last = last_reads.entry((of.client, of.operation.key.as_ref())).or_insert(at);
                 if has_succeeded(at) || !has_succeeded(*last) {
                     *last = at;
@@ -94,7 +94,15 @@ fn promise_text(promises: &[Promise], function: &str, level: Option<&str>) -> St
         return format!("{}:{}", strongest.model, property.id);
     }
 
+    // A level may have no promise for some objects. Their writes then keep that of the next weaker level.
     let level = listed.unwrap_or(strongest).level;
+    let is_write = !only_reads(promises, &Call { function, input: &Value::Nil, output: None, process: 0 });
+    let mut own_and_weaker = promises.iter().skip_while(|promise| promise.level != level);
+    let level = match own_and_weaker.find(|promise| has_function(promise, function)) {
+        Some(nearest) if is_write => nearest.level,
+        _ => level,
+    };
+
     let is_known = promises.iter().any(|promise| has_function(promise, function));
     let applies = |promise: &&Promise| {
         (promise.level.is_none() || promise.level == level)
@@ -110,9 +118,12 @@ fn has_function(promise: &Promise, name: &str) -> bool {
     models::find(promise.model).is_some_and(|model| model.functions.iter().any(|function| function.name == name))
 }
 
-fn only_reads(promises: &[Promise], of: &Performed) -> bool {
+fn call_of(of: &Performed) -> Call<'_> {
     let output = if let Response::Ok(output) = &of.outcome { Some(output) } else { None };
-    let call = Call { function: &of.operation.function, input: &of.operation.input, output, process: 0 };
+    Call { function: &of.operation.function, input: &of.operation.input, output, process: 0 }
+}
+
+fn only_reads(promises: &[Promise], call: &Call<'_>) -> bool {
     let promise = promises.iter().find(|promise| has_function(promise, call.function));
-    promise.and_then(|promise| models::find(promise.model)).is_some_and(|model| model.only_reads(&call))
+    promise.and_then(|promise| models::find(promise.model)).is_some_and(|model| model.only_reads(call))
 }
