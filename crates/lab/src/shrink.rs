@@ -54,6 +54,7 @@ pub fn shrink_while(experiment: &Experiment, has_time: &dyn Fn() -> bool) -> Exp
     // A slow system has time for few runs, so it begins with the cut that saves most.
     if experiment.system.has_slow_steps()
         && let Some((_, time_ns, _)) = run.observed.broken.iter().find(|(broken, ..)| broken.invariant == first.1)
+        && *time_ns < best.active_ns
         && let Some(shorter) = ending_at(&best, *time_ns)
         && fails(&shorter)
     {

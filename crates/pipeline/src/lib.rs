@@ -67,7 +67,7 @@ pub use output::output_file::{OutputFile, discard_unfinished};
 pub use systems::program::{ProgramOptions, ProgramSimulation};
 pub use systems::sealed::explain_sealed;
 #[doc(hidden)]
-pub use systems::simulate::require_faults;
+pub use systems::simulate::{RequiredFaults, require_faults};
 pub use systems::simulate::{SimulateOptions, describe, traces};
 pub use systems::trial::{ClusterTest, Guarantee};
 

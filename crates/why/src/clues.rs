@@ -2,7 +2,7 @@
 
 use super::accesses::{SharedState, is_service};
 use super::anomaly::Anomaly;
-use super::content::{is_json, may_be_encoded};
+use super::content::{is_json, opaque_parts};
 use super::disturbances::{Disturbance, Disturbances, Trouble};
 use super::execution::{Act, EventId, Execution, MILLISECOND, Party};
 use super::from_history::interval;
@@ -117,8 +117,12 @@ impl<'c> Clues<'c> {
         let execution = self.execution;
         let Some(first) = trail.holdings.first().filter(|_| trail.source.is_none()) else { return false };
 
-        let mut later = execution.lanes[first.node].iter().filter(|id| (first.got..=until).contains(id));
-        if !later.any(|id| execution.is_between_servers(*id) && may_be_encoded(execution.content(*id))) {
+        // What the server's messages had before it got the value, such as the name of its role, can't encode that value.
+        let messages = execution.lanes[first.node].iter().copied().filter(|id| execution.is_between_servers(*id));
+        let parts_of = |id: EventId| opaque_parts(execution.content(id));
+        let earlier: BTreeSet<Value> = messages.clone().filter(|id| *id < first.got).flat_map(parts_of).collect();
+        let mut later = messages.filter(|id| (first.got..=until).contains(id)).flat_map(parts_of);
+        if later.all(|part| earlier.contains(&part)) {
             return false;
         }
 

@@ -23,20 +23,26 @@ pub(super) fn is_json(text: &str) -> bool {
     text.starts_with(['{', '['])
 }
 
-/// Whether JSON has a part that could hide a value, as base64 and a list of bytes do. This is a guess, and only withholds claims.
-pub(super) fn may_be_encoded(text: &str) -> bool {
-    is_json(text) && json_value(text).is_some_and(|json| has_opaque_part(&json))
+/// The parts of JSON that could hide a value, as base64 and a list of bytes do. This is a guess, and only withholds claims.
+pub(super) fn opaque_parts(text: &str) -> Vec<Value> {
+    let mut parts = Vec::new();
+    if let Some(json) = is_json(text).then(|| json_value(text)).flatten() {
+        add_opaque_parts(&json, &mut parts);
+    }
+    parts
 }
 
-fn has_opaque_part(json: &Value) -> bool {
+fn add_opaque_parts(json: &Value, parts: &mut Vec<Value>) {
     // A long list of integers is recorded as its runs.
     let is_number = |item: &Value| item.as_int().is_some() || item.as_str().and_then(range).is_some();
     match json {
-        Value::Str(text) => text.len() >= MIN_ENCODED_LENGTH,
-        Value::List(items) if items.len() >= MIN_ENCODED_LENGTH && items.iter().all(is_number) => true,
-        Value::List(items) => items.iter().any(has_opaque_part),
-        Value::Map(fields) => fields.iter().any(|(_, value)| has_opaque_part(value)),
-        _ => false,
+        Value::Str(text) if text.len() >= MIN_ENCODED_LENGTH => parts.push(json.clone()),
+        Value::List(items) if items.len() >= MIN_ENCODED_LENGTH && items.iter().all(is_number) => {
+            parts.push(json.clone());
+        }
+        Value::List(items) => items.iter().for_each(|item| add_opaque_parts(item, parts)),
+        Value::Map(fields) => fields.iter().for_each(|(_, value)| add_opaque_parts(value, parts)),
+        _ => {}
     }
 }
 

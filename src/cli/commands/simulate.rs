@@ -12,7 +12,7 @@ use crate::units::duration;
 use causet_formats::edited::read_text;
 use causet_harness::maelstrom::SimulatedProgram;
 use causet_lab::FaultList;
-use causet_pipeline::{ProgramOptions, ProgramSimulation, require_faults};
+use causet_pipeline::{ProgramOptions, ProgramSimulation, RequiredFaults, require_faults};
 use causet_report::outcome::{LabReport, Report};
 use causet_systems::algorithms;
 use std::ops::RangeInclusive;
@@ -137,7 +137,8 @@ pub(in crate::cli) fn run(args: &Arguments, global: &Global) -> Result<u8, Strin
             args.faults.as_ref().map(|text| FaultList::parse(text, experiment.system, args.beyond)).transpose()?;
         let of = |seed: u64| of_seed(&experiment, seed, args.hard, faults.as_ref());
         let first = of(args.seeds.as_ref().map_or(experiment.seed, |seeds| *seeds.start()));
-        let required_faults = faults.as_ref().map_or(Ok(Vec::new()), |faults| faults.required(&first))?;
+        let kinds = faults.as_ref().map_or(Ok(Vec::new()), |faults| faults.required(&first))?;
+        let required_faults = RequiredFaults { kinds, seed_chooses_run: args.hard };
 
         let mut report = if let Some(program) = program {
             let shrink = args.shrink.map(|time| time.unwrap_or(SHRINK_TIME));

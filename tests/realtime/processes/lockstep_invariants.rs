@@ -87,7 +87,11 @@ fn a_recovery_is_compared_with_the_greatest_promise_of_its_node_and_key() {
     }
 
     let of_other_key = json!({"type": "recovered", "name": "log", "key": 1, "value": 0});
-    with_reports(json!([report("promise", json!(5)), of_other_key]), json!([report("recovered", json!(0))])).exits(0);
+    with_reports(json!([report("promise", json!(5)), of_other_key]), json!([report("recovered", json!(0))]))
+        .exits(0)
+        .says("`log` was never checked")
+        .omits("invariants");
+    with_reports(json!([report("progress", json!(0))]), json!([])).exits(0).says("`log` never advanced");
     with_reports(json!([report("promise", json!(5))]), json!([])).exits(0).says("`log` was never checked");
     with_reports(json!([report("promise", json!(1.5))]), json!([])).exits(2).says("must be a 64-bit integer");
 }

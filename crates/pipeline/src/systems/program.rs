@@ -1,6 +1,8 @@
 //! Simulates a user's program. Unlike an included algorithm, it may break the protocol, or not be deterministic.
 
-use super::simulate::{file_error, report_run, report_search, require_faults, search_seeds, write_run_file};
+use super::simulate::{
+    RequiredFaults, file_error, report_run, report_search, require_faults, search_seeds, write_run_file,
+};
 use crate::Context;
 use causet_checkers::Shrink;
 use causet_checkers::{Caveat, CaveatCause};
@@ -29,8 +31,8 @@ const NOT_REPEATED: &str =
 pub struct ProgramOptions {
     /// How long a failed run is minimized, if at all.
     pub shrink: Option<Duration>,
-    /// The kinds of faults without whose effect the result is inconclusive.
-    pub required_faults: Vec<&'static str>,
+    /// The faults without whose effect the result is inconclusive.
+    pub required_faults: RequiredFaults,
     /// A replay repeats one run, and is not expected to exercise everything.
     pub is_replay: bool,
 }
@@ -108,6 +110,10 @@ impl<'a> ProgramSimulation<'a> {
     ) -> Result<Vec<String>, String> {
         // No node runs after a stop, but the seed is all that a replay needs.
         if self.context.stopped().is_some() {
+            if self.options.shrink.is_some() {
+                self.warnings
+                    .push("the search was interrupted; to shrink its failure, replay it with --shrink".to_owned());
+            }
             let path = write_run_file(folder, experiment).map_err(|error| errors.push(error));
             return Ok(path.into_iter().collect());
         }
@@ -134,7 +140,9 @@ impl<'a> ProgramSimulation<'a> {
             let (smaller, is_complete) = minimize(experiment, limit, self.context);
             let ((smaller_run, its_judgement), its_audit) = perform(&smaller)?;
             // An interrupt or a program that is not deterministic must not lose the violation.
-            if its_judgement.wrong.is_empty() {
+            if self.context.stopped().is_some() {
+                self.warnings.push("shrinking was interrupted, so the saved run is not shrunk".to_owned());
+            } else if its_judgement.wrong.is_empty() {
                 audit.difference = its_audit.difference;
             } else {
                 self.notes.push(format!(

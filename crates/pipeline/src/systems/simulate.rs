@@ -231,16 +231,25 @@ fn perform(experiment: &Experiment, shrink: bool, context: &Context) -> (Experim
     (experiment, run, judgement)
 }
 
-fn named_faults(experiment: &Experiment) -> Vec<&'static str> {
-    match &experiment.faults {
+/// The kinds of faults that the user has asked for.
+#[doc(hidden)]
+pub struct RequiredFaults {
+    pub kinds: Vec<&'static str>,
+    /// Whether the seed chooses the cluster and the load, as with `--hard`, so that only other seeds can help.
+    pub seed_chooses_run: bool,
+}
+
+fn named_faults(experiment: &Experiment) -> RequiredFaults {
+    let kinds = match &experiment.faults {
         FaultChoice::Kinds(kinds) => kinds.iter().map(|(fault, _)| fault.entry.id).collect(),
         _ => Vec::new(),
-    }
+    };
+    RequiredFaults { kinds, seed_chooses_run: false }
 }
 
 /// Makes the report of a run or a search inconclusive if one of these faults was never active.
 #[doc(hidden)]
-pub fn require_faults(report: &mut Report, experiment: &Experiment, required: &[&'static str]) {
+pub fn require_faults(report: &mut Report, experiment: &Experiment, required: &RequiredFaults) {
     // A violation needs no further fault, and shrinking removes those that it does not need.
     let faults = match &report.lab {
         Some(LabReport::Simulation(run)) if run.wrong.is_empty() => &run.faults,
@@ -248,7 +257,7 @@ pub fn require_faults(report: &mut Report, experiment: &Experiment, required: &[
         _ => return,
     };
     let is_active = |id: &str| faults.iter().any(|fault| fault.kind == id && fault.activations > 0);
-    let never: Vec<&str> = required.iter().copied().filter(|id| !is_active(id)).collect();
+    let never: Vec<&str> = required.kinds.iter().copied().filter(|id| !is_active(id)).collect();
     if never.is_empty() {
         return;
     }
@@ -259,6 +268,9 @@ pub fn require_faults(report: &mut Report, experiment: &Experiment, required: &[
     }
     if advice.len() < never.len() {
         advice.push("try more operations, a longer duration or other seeds".to_owned());
+    }
+    if required.seed_chooses_run {
+        advice = vec!["try other seeds".to_owned()];
     }
     let detail = format!("never active: {}; {}", never.join(", "), advice.join("; "));
     report.cause.get_or_insert(Unknown::new("inert-fault", detail));

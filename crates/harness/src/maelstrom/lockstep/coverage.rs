@@ -26,7 +26,11 @@ pub struct ProgramCoverage {
     /// For each name of `sometimes`: the number of runs in which it held.
     sometimes: BTreeMap<&'static str, u64>,
     promised: BTreeSet<&'static str>,
-    recovered: BTreeSet<&'static str>,
+    /// The promises that a `recovered` was compared with.
+    checked_promises: BTreeSet<&'static str>,
+    progress: BTreeSet<&'static str>,
+    /// The names of `progress` whose goal rose above the first report.
+    raised_goals: BTreeSet<&'static str>,
     /// Whether `agree` or `progress` was reported.
     compares_nodes: bool,
     runs_with_destroyed_data: u64,
@@ -56,11 +60,23 @@ impl ProgramCoverage {
 
     pub(super) fn add_report(&mut self, report: &NodeReport) {
         match report.claim {
-            Claim::Agree { .. } | Claim::Progress(_) => self.compares_nodes = true,
+            Claim::Agree { .. } => self.compares_nodes = true,
+            Claim::Progress(_) => {
+                self.compares_nodes = true;
+                self.progress.insert(report.name);
+            }
             Claim::Promise { .. } => _ = self.promised.insert(report.name),
-            Claim::Recovered { .. } => _ = self.recovered.insert(report.name),
+            Claim::Recovered { .. } => {}
             Claim::Sometimes { holds } => *self.sometimes.entry(report.name).or_default() |= u64::from(holds),
         }
+    }
+
+    pub(super) fn add_checked_promise(&mut self, name: &'static str) {
+        self.checked_promises.insert(name);
+    }
+
+    pub(super) fn add_raised_goal(&mut self, name: &'static str) {
+        self.raised_goals.insert(name);
     }
 
     pub(super) fn add_destroyed_data(&mut self) {
@@ -74,7 +90,9 @@ impl ProgramCoverage {
         self.compares_nodes |= run.compares_nodes;
         self.runs_with_destroyed_data += run.runs_with_destroyed_data;
         self.promised.extend(run.promised);
-        self.recovered.extend(run.recovered);
+        self.checked_promises.extend(run.checked_promises);
+        self.progress.extend(run.progress);
+        self.raised_goals.extend(run.raised_goals);
 
         if let Some(responses) = run.cas_responses {
             self.cas_responses.get_or_insert_default().extend(responses);
@@ -118,9 +136,12 @@ impl ProgramCoverage {
         for (name, _) in self.sometimes.iter().filter(|(_, runs)| **runs == 0) {
             warnings.push(format!("sometimes `{name}` never held in {seeds}"));
         }
-        for name in self.promised.difference(&self.recovered) {
-            warnings
-                .push(format!("the promise `{name}` was never checked, since no node sent `recovered` with that name"));
+        for name in self.promised.difference(&self.checked_promises) {
+            let reason = "no node sent `recovered` with its name and key after making it";
+            warnings.push(format!("the promise `{name}` was never checked, since {reason}"));
+        }
+        for name in self.progress.difference(&self.raised_goals) {
+            warnings.push(format!("progress `{name}` never advanced within --duration, so no node had to catch up"));
         }
         warnings
     }

@@ -79,11 +79,15 @@ impl Invariants {
         lock(&self.session).coverage.add_report(report);
         match &report.claim {
             Claim::Agree { key, value } => self.agree(name, key, value, origin),
-            Claim::Promise { key, value } => return self.promise(name, key, value, origin),
+            Claim::Promise { key, value } => self.promise(name, key, value, origin),
             Claim::Recovered { key, value } => self.recovered(name, key, value, origin),
             Claim::Progress(value) => self.progress(name, *value, origin),
-            Claim::Sometimes { .. } => return,
+            Claim::Sometimes { .. } => {}
         }
+    }
+
+    /// Invariants hold only if some report could have been wrong.
+    fn note_comparison(&self) {
         self.pool.has_invariants.store(true, Ordering::Relaxed);
     }
 
@@ -98,6 +102,8 @@ impl Invariants {
             self.agreed.insert(fact, Earlier { value: value.clone(), origin });
             return;
         };
+
+        self.note_comparison();
         if first.value != *value {
             let [later, earlier] = contrast(&value.0, &first.value.0);
             let later = self.describe(origin, &format!("reported {later}{}", for_key(key)));
@@ -116,9 +122,11 @@ impl Invariants {
 
     fn recovered(&mut self, name: &'static str, key: &Canonical, value: &Position, origin: Origin) {
         let fact = Fact::Promised { node: origin.node, name, key: key.clone() };
-        if let Some(greatest) = self.promised.get(&fact)
-            && *value < greatest.value
-        {
+        let Some(greatest) = self.promised.get(&fact) else { return };
+
+        self.note_comparison();
+        lock(&self.session).coverage.add_checked_promise(name);
+        if *value < greatest.value {
             let [recovered, promised] = contrast(&value.to_string(), &greatest.value.to_string());
             let recovery = self.describe(origin, &format!("recovered {recovered}{}", for_key(key)));
             let promise = self.describe(greatest.origin, &format!("had promised {promised}"));
@@ -128,6 +136,10 @@ impl Invariants {
 
     fn progress(&mut self, name: &'static str, value: Integer, origin: Origin) {
         if !self.have_faults_ended && self.goals.get(name).is_none_or(|goal| goal.value < value) {
+            if self.goals.contains_key(name) {
+                self.note_comparison();
+                lock(&self.session).coverage.add_raised_goal(name);
+            }
             self.precedents.latest(Fact::Goal { name }, format_args!("reached {}", value.0));
             self.goals.insert(name, Earlier { value, origin });
         }

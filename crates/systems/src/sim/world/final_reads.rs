@@ -34,8 +34,15 @@ impl World<'_> {
     /// Why the run violates liveness, if it does.
     pub(super) fn unreadable_keys(&self) -> Option<String> {
         let (keys, seconds) = (self.remaining_reads().len(), self.config.settle_ns / SECOND);
-        (keys > 0)
-            .then(|| format!("{keys} of the keys could not be read within {seconds} s after all faults had healed"))
+        let cluster = self.config.cluster;
+        let stopped = cluster.servers().filter(|node| self.env.machines[node.index()].stopped_by.is_some());
+        let stopped: Vec<String> = stopped.map(|node| cluster.name(node).to_string()).collect();
+
+        let condition = match &stopped[..] {
+            [] => "all faults had healed".to_owned(),
+            stopped => format!("all faults had healed, except for the outage of {}", stopped.join(" and ")),
+        };
+        (keys > 0).then(|| format!("{keys} of the keys could not be read within {seconds} s after {condition}"))
     }
 
     fn remaining_reads(&self) -> Vec<ClientOperation> {
