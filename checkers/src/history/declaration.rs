@@ -31,7 +31,7 @@ impl<'a> Declaration<'a> {
                 Some(Self::LEVEL) => declaration.level = word(value),
                 Some(Self::PROMISE) => declaration.promise = word(value).filter(|text| !text.is_empty()),
                 Some(Self::FINAL) => {
-                    declaration.is_final = value.as_bool() == Some(true) || word(value) == Some("true")
+                    declaration.is_final = value.as_bool() == Some(true) || word(value) == Some("true");
                 }
                 _ => {}
             }
