@@ -124,8 +124,8 @@ fn disagreements(experiment: &Experiment) -> Vec<String> {
     for (route, data) in routes.into_iter().filter_map(|(route, data)| Some((route, data?))) {
         let report = check(data);
         let answer = report.answer().unwrap();
-        let may_be_unknown = route == "spans cut short";
-        if !expected.contains(&answer) && !(may_be_unknown && answer == Answer::Unknown) {
+        let is_excused = route == "spans cut short" && answer == Answer::Unknown;
+        if !expected.contains(&answer) && !is_excused {
             let causes = Vec::from_iter(report.results.iter().filter_map(|result| result.cause.as_ref()));
             found.push(format!("{route}: {answer:?} instead of {expected:?}; {causes:?} {:?}", report.errors));
         }
