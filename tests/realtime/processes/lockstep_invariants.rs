@@ -25,7 +25,7 @@ fn with_reports(of_n1: Value, of_n2: Value) -> Ran {
 fn true_reports_hold_and_do_not_change_the_run() {
     skip_without!(&["python3"]);
     let desk = desk();
-    let search = simulate(&desk, "--seeds 1..10 --faults all,-duplicate,-stall,-torn-write", "").exits(0);
+    let search = simulate(&desk, "--seeds 1..10 --faults default,power-failure", "").exits(0);
     search.says("sometimes `recovers` held in").omits("ring");
 
     simulate(&desk, "--seed 2", "silent").exits(0).omits("invariants");
@@ -123,7 +123,7 @@ fn fifo_links_keep_order_and_incarnation() {
     simulate(&desk, "--seeds 1..5 --faults duplicate", "needs-fifo").exits(1).says("out of order");
     simulate(&desk, "--seeds 1..10 --faults clog,delay,crash", "needs-fifo").exits(1).says("earlier incarnation");
 
-    let fifo = "--seeds 1..10 --option links=fifo";
+    let fifo = "--seeds 1..20 --option links=fifo";
     simulate(&desk, &format!("{fifo} --faults clog,delay,crash"), "needs-fifo").exits(0);
     simulate(&desk, &format!("{fifo} --faults all,-stall,-torn-write"), "needs-fifo")
         .exits(0)
@@ -173,6 +173,9 @@ fn a_timeout_keeps_the_first_failure() {
     ran.says("causet simulate --replay out/seed-1/run.toml");
     assert!(!desk.join("out/seed-1/history.jsonl").exists());
     desk.run("simulate --replay out/seed-1/run.toml --out again").exits(1).says("agree heartbeat");
+
+    let built_in = "simulate raft --mutant local-read --faults partition --ops 200 --seeds 1..1000000 --out raft";
+    desk.run(format!("{built_in} --shrink --timeout 5s").as_str()).exits(1).says("causet simulate --replay raft/seed-");
 }
 
 #[test]

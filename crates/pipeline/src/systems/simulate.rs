@@ -38,7 +38,9 @@ pub struct SimulateOptions {
 /// Runs and checks an experiment. The explanations of its violations come from the history, the traces, the list of faults
 /// and the invariants.
 pub fn simulate(experiment: &Experiment, options: &SimulateOptions, context: &Context) -> Report {
-    let mut report = report_run(perform(experiment, options.shrink, context), options.out.as_deref(), context);
+    let smaller = minimize(experiment, options.shrink, context);
+    let (run, judgement) = lab::perform(&smaller, Recording::Full, Shrink::Auto);
+    let mut report = report_run((smaller, run, judgement), options.out.as_deref(), context);
     require_faults(&mut report, experiment, &named_faults(experiment));
     report
 }
@@ -88,7 +90,7 @@ pub fn explain(experiment: &Experiment, run: &Run, context: &Context, report: &m
 }
 
 /// Runs a range of seeds on all cores. The first seed that fails is run again, and its files are written to `seed-N` in
-/// the folder.
+/// the folder; after a stop, only its `run.toml` is.
 pub fn simulate_seeds(
     of: impl Fn(u64) -> Experiment + Sync,
     seeds: RangeInclusive<u64>,
@@ -102,8 +104,15 @@ pub fn simulate_seeds(
     require_faults(&mut report, &first, &named_faults(&first));
 
     if let (Some(seed), Some(folder)) = (failed, &options.out) {
-        let (smaller, run, judgement) = perform(&of(seed), options.shrink, context);
-        let files = write(&folder.join(format!("seed-{seed}")), &smaller, &run, &judgement, context, &mut report);
+        let folder = folder.join(format!("seed-{seed}"));
+        let smaller = minimize(&of(seed), options.shrink, context);
+        // After a stop, there may be no time to record a run, but a replay needs none.
+        let files = if context.stopped().is_some() {
+            Vec::from_iter(write_run_file(&folder, &smaller).map_err(|error| report.errors.push(error)))
+        } else {
+            let (run, judgement) = lab::perform(&smaller, Recording::Full, Shrink::Auto);
+            write(&folder, &smaller, &run, &judgement, context, &mut report)
+        };
         if let Some(LabReport::Search(search)) = &mut report.lab {
             search.files = files;
         }
@@ -222,13 +231,11 @@ pub fn kill_mutants(mutants: &[(&'static dyn System, &'static Mutant)], most: u6
     report
 }
 
-/// Runs an experiment and records it. With `shrink`, it is minimized first.
-fn perform(experiment: &Experiment, shrink: bool, context: &Context) -> (Experiment, Run, Judgement) {
+/// The experiment to record. With `shrink`, it is minimized until the work is stopped.
+fn minimize(experiment: &Experiment, shrink: bool, context: &Context) -> Experiment {
     context.begin(if shrink { "minimizing" } else { "simulating" });
     let has_time = || context.stopped().is_none();
-    let experiment = if shrink && has_time() { lab::shrink_while(experiment, &has_time) } else { experiment.clone() };
-    let (run, judgement) = lab::perform(&experiment, Recording::Full, Shrink::Auto);
-    (experiment, run, judgement)
+    if shrink && has_time() { lab::shrink_while(experiment, &has_time) } else { experiment.clone() }
 }
 
 /// The kinds of faults that the user has asked for.
