@@ -71,7 +71,54 @@ fn exact_events_tell_whose_response_ended_the_read() {
 }
 
 #[test]
-fn without_them_no_other_server_may_have_answered() {
+fn a_server_that_only_delivers_what_the_leader_has_looked_up_is_not_accused() {
+    let client = [
+        exact("invoke", 2000, 31, None),
+        exact("send", 2000, 32, None),
+        exact("receive", 2003, 33, Some(12)),
+        exact("send", 2003, 34, None),
+        exact("receive", 2010, 35, Some(22)),
+        exact("complete", 2010, 36, None),
+    ];
+    let new = [exact("receive", 2001, 11, Some(32)), exact("send", 2002, 12, None)];
+    let old = [exact("receive", 2005, 21, Some(34)), exact("send", 2008, 22, None)];
+
+    // A first request of the same kind was only redirected.
+    for (first_request, expected) in [("\"open\"", false), ("\"read\"", true)] {
+        let read = [
+            span("c1", READ, CLIENT, 2000..2010, &client),
+            span(NEW_LEADER, 4, SERVER, 2001..2002, &new).replace("\"read\"", first_request),
+            span(OLD_LEADER, 5, SERVER, 2005..2008, &old),
+        ];
+        assert_eq!(is_accused(&read), expected, "{first_request}");
+    }
+}
+
+#[test]
+fn a_leader_of_paxos_is_not_superseded_by_the_late_election_of_an_earlier_ballot() {
+    let desk = Desk::new();
+    desk.run("simulate multi-paxos --seed 240 --ops 60 --duration 2s --out run").exits(0).says("elected round=1");
+    desk.run("analyze run/traces.otlp.jsonl").exits(0).omits("stale-leader-reads");
+}
+
+#[test]
+fn without_terms_a_commit_shows_that_an_election_counts() {
+    let note = |node, id, name, ms| span(node, id, 1, ms..ms + 1, &[event(name, ms, &[("slot", json!(1))])]);
+    for (committer, expected) in [(NEW_LEADER, true), (OLD_LEADER, false)] {
+        let spans = [
+            note(OLD_LEADER, 1, "elected", 100),
+            note(NEW_LEADER, 2, "elected", 1000),
+            note(committer, 6, "chosen", 1500).replace("parentSpanId", "ignored"),
+            span("c1", READ, CLIENT, 2000..2210, &[]),
+            span(OLD_LEADER, 5, SERVER, 2205..2208, &[]),
+        ];
+        let ran = Desk::with(&[("spans.jsonl", spans.concat())]).run("analyze spans.jsonl --json").exits(0);
+        assert_eq!(ran.stdout.contains("as the leader up to"), expected, "{committer}");
+    }
+}
+
+#[test]
+fn without_exact_events_no_other_server_may_have_answered() {
     for (old, new, expected) in
         [(2205, None, true), (2205, Some(4000), true), (4000, Some(2201), false), (2205, Some(2201), false)]
     {

@@ -204,8 +204,12 @@ fn routes_that_miss(experiment: &Experiment) -> Vec<String> {
     };
 
     let mut missed = Vec::new();
-    for input in ["run", "operations.jsonl", "spans.jsonl"] {
+    for input in ["run", "run/history.jsonl", "spans.jsonl"] {
         missed.extend((!is_rejected(&format!("check {input} --shrink off"))).then(|| format!("check {input}")));
+    }
+    // Away from its directory, a history does not say how it began, so a violation that depends on that is unknown.
+    if !matches!(desk.run("check operations.jsonl --shrink off").code, 1 | 3) {
+        missed.push("check of a copy of the history".to_owned());
     }
     for input in ["run", "spans.jsonl"] {
         desk.run(&format!("init --traces {input}")).exits(0);

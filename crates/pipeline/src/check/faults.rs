@@ -22,6 +22,12 @@ pub(crate) fn is_of_run(file: &Path, name: &str, exists: &dyn Fn(&Path) -> bool)
     is_named(file, name) && [MANIFEST_FILE, TRUTH_FILE].iter().any(|faults| exists(&file.with_file_name(faults)))
 }
 
+/// Whether a history is in the directory of a simulated run, which begins in the initial state of its model.
+pub(crate) fn is_simulated(history: &Path) -> bool {
+    is_named(history, HISTORY_FILE)
+        && [TRUTH_FILE, "run.toml"].iter().all(|name| history.with_file_name(name).is_file())
+}
+
 /// All faults of the run that has written a file, by the clock of the file's operations. `carrier` has their spans if the file
 /// is the traces.
 ///

@@ -228,7 +228,9 @@ impl CheckRequest {
             witness: self.witness.as_deref(),
             seeks_all_anomalies: self.seeks_all_anomalies,
             model_options: &workload.options,
-            start_is_known: workload.start_is_known || recorded.is_some(),
+            start_is_known: workload.start_is_known
+                || recorded.is_some()
+                || faults::is_simulated(Path::new(&input.path)),
         };
         options.each_promise(history, &source, context, report);
     }

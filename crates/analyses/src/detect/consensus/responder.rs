@@ -45,7 +45,9 @@ fn first_responder<'a>(view: &View<'a>, operation: StoredSpan<'a>) -> Option<Sto
         visited += 1;
     }
     if let Some(response) = last_response(view, &attempts) {
-        return sender(view, response, &requests);
+        // With several kinds of requests, the last server may only have delivered what another one had looked up.
+        let is_one_kind = requests.iter().all(|request| request.name() == requests[0].name());
+        return if is_one_kind { sender(view, response, &requests) } else { None };
     }
 
     let call = std::iter::successors(Some(operation), |span| last_call(view, *span)).take(HIGHEST).last()?;

@@ -69,17 +69,31 @@ struct StaleLead {
 
 fn stale_leads(view: &View<'_>, cluster: &Cluster, least: u64) -> Vec<StaleLead> {
     // By the clocks of the nodes, a read may seem to follow an election that it happened before.
-    let changes = cluster.acts.iter().filter(|act| matches!(act.deed, Deed::Deposed | Deed::Elected));
-    let mut acts: Vec<Act> = changes.map(|act| Act { time: view.aligned(act.span, act.time), ..*act }).collect();
+    let lacks_terms = cluster.of(Deed::Elected).any(|act| act.term.is_none());
+    let is_needed = |act: &&Act| match act.deed {
+        Deed::Elected | Deed::Deposed => true,
+        Deed::Committed => lacks_terms,
+        Deed::Candidate | Deed::Acknowledged => false,
+    };
+    let needed = cluster.acts.iter().filter(is_needed);
+    let mut acts: Vec<Act> = needed.map(|act| Act { time: view.aligned(act.span, act.time), ..*act }).collect();
     acts.order_by_number(|act| act.time);
+    let has_commits = acts.iter().any(|act| act.deed == Deed::Committed);
 
     let mut stale = Vec::new();
-    for (at, act) in acts.iter().enumerate().filter(|(_, act)| act.deed == Deed::Elected) {
-        let later = || acts[at + 1..].iter().filter(|later| later.concerns(act.log));
-        let end = later().find(|end| end.node == act.node);
-        // Votes that were delayed can elect a node for a term that is over.
-        let is_outdated = |next: &Act| next.term.zip(act.term).is_some_and(|(theirs, ours)| theirs < ours);
-        let successor = later().find(|next| next.deed == Deed::Elected && next.node != act.node && !is_outdated(next));
+    let elections = || acts.iter().enumerate().filter(|(_, act)| act.deed == Deed::Elected);
+    for (at, act) in elections() {
+        let end = next_acts(&acts, at).find(|end| end.deed != Deed::Committed);
+
+        // Votes that were delayed can elect a node for a term that is over. Without terms, only a commit shows that they did not.
+        let supersedes = |(later, next): &(usize, &Act)| match next.term.zip(act.term) {
+            Some((theirs, ours)) => theirs >= ours,
+            None => !has_commits || next_acts(&acts, *later).next().is_some_and(|it| it.deed == Deed::Committed),
+        };
+        let mut rivals =
+            elections().filter(|(later, next)| *later > at && next.node != act.node && next.concerns(act.log));
+        let successor = rivals.find(supersedes).map(|(_, next)| next);
+
         let from = successor.map_or(u64::MAX, |next| next.time.saturating_add(least));
         let to = end.map_or(u64::MAX, |end| end.time);
         if from < to {
@@ -87,6 +101,12 @@ fn stale_leads(view: &View<'_>, cluster: &Cluster, least: u64) -> Vec<StaleLead>
         }
     }
     stale
+}
+
+/// What the node of an act does afterwards with the same log.
+fn next_acts(acts: &[Act], at: usize) -> impl Iterator<Item = &Act> {
+    let Act { node, log, .. } = acts[at];
+    acts[at + 1..].iter().filter(move |later| later.node == node && later.concerns(log))
 }
 
 /// The functions of operations that only read.
