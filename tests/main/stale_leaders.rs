@@ -102,6 +102,17 @@ fn a_leader_of_paxos_is_not_superseded_by_the_late_election_of_an_earlier_ballot
 }
 
 #[test]
+fn a_server_that_answers_reads_as_a_follower_too_does_not_answer_them_as_the_leader() {
+    let read = span("c1", READ, CLIENT, 2000..2210, &[]) + &span(OLD_LEADER, 5, SERVER, 2205..2208, &[]);
+    let later_read = span("c1", READ, CLIENT, 3000..3210, &[]) + &span(OLD_LEADER, 5, SERVER, 3205..3208, &[]);
+    let later_read = later_read.replace(&format!("{READ:032x}"), &format!("{:032x}", 99));
+    let step_down = span(OLD_LEADER, 6, 1, 2500..2501, &[event("step-down", 2500, &[])]);
+
+    assert!(is_accused(&[read.clone(), step_down.clone()]));
+    assert!(!is_accused(&[read, step_down, later_read]));
+}
+
+#[test]
 fn without_terms_a_commit_shows_that_an_election_counts() {
     let note = |node, id, name, ms| span(node, id, 1, ms..ms + 1, &[event(name, ms, &[("slot", json!(1))])]);
     for (committer, expected) in [(NEW_LEADER, true), (OLD_LEADER, false)] {

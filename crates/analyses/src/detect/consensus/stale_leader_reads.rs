@@ -6,6 +6,7 @@ use crate::detect::prelude::*;
 use crate::statistics::grouped;
 use crate::store::{Any, StoredSpan, Sym};
 use causet_checkers::order::Sort;
+use std::collections::BTreeSet;
 
 /// The detector.
 pub(crate) const DETECTOR: Detector = Detector {
@@ -28,13 +29,17 @@ fn tally(view: &View<'_>, thresholds: &Thresholds) -> Tally {
         if stale.is_empty() {
             continue;
         }
-        let seen = |span| {
-            let answer = answer(view, span, function).filter(|answer| answer.service() == cluster.service)?;
+        let answers = view.store.iter().filter_map(|span| answer(view, span, function));
+        let answers: Vec<StoredSpan<'_>> = answers.filter(|answer| answer.service() == cluster.service).collect();
+        let for_any_server = answered_by_followers(view, cluster, &answers);
+
+        let seen = |answer: StoredSpan<'_>| {
             let (node, time) = (answer.resource().instance, view.aligned(answer.index() as u32, answer.start()));
             let lead = stale.iter().find(|lead| lead.node == node && (lead.from..lead.to).contains(&time))?;
             Some((node, (answer.index() as u32, time - lead.from + least)))
         };
-        for (node, reads) in grouped(view.store.iter().filter_map(seen)) {
+        let for_leaders = answers.into_iter().filter(|answer| !for_any_server.contains(&answer.name()));
+        for (node, reads) in grouped(for_leaders.filter_map(seen)) {
             let found = Examples::new(view.store, reads.iter().map(|(span, _)| (0, *span)));
             let latest = reads.iter().map(|(_, late)| *late as i64).max();
             let counts = Counts { calls: found.count, found, peaks: [latest, None, None, None], ..Counts::default() };
@@ -101,6 +106,21 @@ fn stale_leads(view: &View<'_>, cluster: &Cluster, least: u64) -> Vec<StaleLead>
         }
     }
     stale
+}
+
+/// The names of the requests that a follower has answered by itself. A leader does not answer those as the leader: the tail of a
+/// chain serves its reads whoever leads the masters.
+fn answered_by_followers(view: &View<'_>, cluster: &Cluster, answers: &[StoredSpan<'_>]) -> BTreeSet<Sym> {
+    let changes = cluster.acts.iter().filter(|act| matches!(act.deed, Deed::Elected | Deed::Deposed));
+    let changes: Vec<&Act> = changes.collect();
+
+    let is_follower = |answer: &StoredSpan<'_>| {
+        let own = || changes.iter().filter(|act| act.node == answer.resource().instance);
+        let is_deposed = own().rfind(|act| act.time <= answer.start()).is_some_and(|act| act.deed == Deed::Deposed);
+        is_deposed && !own().any(|act| (answer.start()..=answer.end()).contains(&act.time))
+    };
+    let is_alone = |answer: &StoredSpan<'_>| view.graph.family().children(answer.index()).is_empty();
+    answers.iter().filter(|answer| is_alone(answer) && is_follower(answer)).map(|answer| answer.name()).collect()
 }
 
 /// What the node of an act does afterwards with the same log.
