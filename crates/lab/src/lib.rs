@@ -38,9 +38,9 @@ pub use explore::{Exploration, Explored, explore};
 #[doc(hidden)]
 pub use fault_list::FaultList;
 pub use fault_list::{AimedFaults, fault_choice};
+pub use judge::{JudgedBy, Judgement, history, judge, judged_history};
 #[doc(hidden)]
 pub use judge::{MOST_STEPS, unchecked_results};
-pub use judge::{JudgedBy, Judgement, history, judge, judged_history};
 pub use mutants::{Row, kill};
 #[doc(hidden)]
 pub use restate::restate_history;
