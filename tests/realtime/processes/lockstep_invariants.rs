@@ -17,7 +17,7 @@ fn simulate(desk: &Desk, options: &str, modes: &str) -> Ran {
 /// A run without faults in which n1 and n2 send these reports when they start.
 fn with_reports(of_n1: Value, of_n2: Value) -> Ran {
     let desk = desk();
-    desk.write("reports.json", json!({"n1": of_n1, "n2": of_n2}).to_string());
+    desk.write("reports.json", Value::from_iter([("n1", of_n1), ("n2", of_n2)]).to_string());
     simulate(&desk, "--faults none", "silent")
 }
 
