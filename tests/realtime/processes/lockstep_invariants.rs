@@ -91,9 +91,17 @@ fn a_recovery_is_compared_with_the_greatest_promise_of_its_node_and_key() {
         .exits(0)
         .says("`log` was never checked")
         .omits("invariants");
-    with_reports(json!([report("progress", json!(0))]), json!([])).exits(0).says("`log` never advanced");
     with_reports(json!([report("promise", json!(5))]), json!([])).exits(0).says("`log` was never checked");
     with_reports(json!([report("promise", json!(1.5))]), json!([])).exits(2).says("must be a 64-bit integer");
+}
+
+#[test]
+fn progress_that_never_advances_checks_no_invariant() {
+    skip_without!(&["python3"]);
+    let desk = desk();
+    let at_start = json!([{"type": "progress", "name": "log", "value": 0}]);
+    desk.write("reports.json", json!({"n1": at_start, "n2": at_start, "n3": at_start}).to_string());
+    simulate(&desk, "--faults none", "silent").exits(0).says("`log` never advanced").omits("invariants");
 }
 
 #[test]

@@ -141,7 +141,9 @@ impl ProgramCoverage {
             warnings.push(format!("the promise `{name}` was never checked, since {reason}"));
         }
         for name in self.progress.difference(&self.raised_goals) {
-            warnings.push(format!("progress `{name}` never advanced within --duration, so no node had to catch up"));
+            warnings.push(format!(
+                "progress `{name}` never advanced within --duration, so it tests little; try more operations"
+            ));
         }
         warnings
     }
