@@ -27,6 +27,6 @@ for count in $(seq 60); do
     (sleep 2; kill -CONT "$(cat "$leader.pid")") &
   fi
   redis-cli -p $port SET count "$count"
-  redis-cli -p $port GET count
+  redis-cli -p $((count < 30 ? 23381 + count % 3 : port)) GET count # Before the pause, from each server in turn.
   sleep 0.1
 done >client.log
