@@ -113,6 +113,31 @@ fn a_server_that_answers_reads_as_a_follower_too_does_not_answer_them_as_the_lea
 }
 
 #[test]
+fn the_leader_of_a_part_answers_only_for_the_reads_of_that_part() {
+    let elected = |node, term, ms| {
+        span(node, term, 1, ms..ms + 1, &[event("elected", ms, &[("term", json!(term)), ("part", json!("1"))])])
+    };
+    for (part, expected) in [(Some("1"), true), (Some("2"), false), (None, false)] {
+        let events = Vec::from_iter(part.map(|part| event("lookup", 2206, &[("part", json!(part))])));
+        let spans = [
+            elected(OLD_LEADER, 1, 100),
+            elected(NEW_LEADER, 2, 1000),
+            span("c1", READ, CLIENT, 2000..2210, &[]),
+            span(OLD_LEADER, 5, SERVER, 2205..2208, &events),
+        ];
+        let ran = Desk::with(&[("spans.jsonl", spans.concat())]).run("analyze spans.jsonl --json").exits(0);
+        assert_eq!(ran.stdout.contains("as the leader up to"), expected, "{part:?}");
+    }
+}
+
+#[test]
+fn the_tail_of_a_chain_may_be_a_superseded_master() {
+    let desk = Desk::new();
+    desk.run("simulate chain --seed 1465 --faults all --ops 60 --duration 2s --out run").omits("violated");
+    desk.run("analyze run/traces.otlp.jsonl --limit 0").exits(0).omits("stale-leader-reads");
+}
+
+#[test]
 fn without_terms_a_commit_shows_that_an_election_counts() {
     let note = |node, id, name, ms| span(node, id, 1, ms..ms + 1, &[event(name, ms, &[("slot", json!(1))])]);
     for (committer, expected) in [(NEW_LEADER, true), (OLD_LEADER, false)] {

@@ -63,6 +63,14 @@ impl Act {
 /// The attribute with which the included systems name a nested protocol.
 const LOG_KEY: &str = "part";
 
+/// The shard or nested protocol that an event belongs to; empty if the server has only one log.
+fn log_of(store: &SpanStore, event: Event) -> Sym {
+    match store.key(LOG_KEY).and_then(|key| store.attributes().find(event.attributes, key)) {
+        Some(Any::Str(log)) => log,
+        _ => Sym::EMPTY,
+    }
+}
+
 /// The nodes of a service that elect a leader or agree on entries.
 #[derive(Clone)]
 pub(super) struct Cluster {
@@ -126,10 +134,6 @@ impl Names {
             Some(Any::Str(node)) => node,
             _ => Sym::EMPTY,
         };
-        let log = match store.key(LOG_KEY).and_then(|key| store.attributes().find(event.attributes, key)) {
-            Some(Any::Str(log)) => log,
-            _ => Sym::EMPTY,
-        };
         let act = Act {
             deed,
             node: span.process().1,
@@ -138,7 +142,7 @@ impl Names {
             term: number(0),
             index: number(1),
             other,
-            log,
+            log: log_of(store, event),
         };
         // Events of other systems may have the same names.
         let is_complete = match deed {

@@ -1,7 +1,7 @@
 //! `stale-leader-reads`: reads that a node answered as the leader although another node had been elected.
 
 use super::responder::responder;
-use super::{Act, Cluster, Deed};
+use super::{Act, Cluster, Deed, log_of};
 use crate::detect::prelude::*;
 use crate::statistics::grouped;
 use crate::store::{Any, StoredSpan, Sym};
@@ -35,7 +35,8 @@ fn tally(view: &View<'_>, thresholds: &Thresholds) -> Tally {
 
         let seen = |answer: StoredSpan<'_>| {
             let (node, time) = (answer.resource().instance, view.aligned(answer.index() as u32, answer.start()));
-            let lead = stale.iter().find(|lead| lead.node == node && (lead.from..lead.to).contains(&time))?;
+            let mut leads = stale.iter().filter(|lead| lead.node == node && (lead.from..lead.to).contains(&time));
+            let lead = leads.find(|lead| uses_log(view, answer, lead.log))?;
             Some((node, (answer.index() as u32, time - lead.from + least)))
         };
         let for_leaders = answers.into_iter().filter(|answer| !for_any_server.contains(&answer.name()));
@@ -68,6 +69,7 @@ fn judge(tally: &Tally, _: &Tally, thresholds: &Thresholds) -> Vec<Finding> {
 /// The time in which a node still acted as the leader although another one had been elected.
 struct StaleLead {
     node: Sym,
+    log: Sym,
     from: u64,
     to: u64,
 }
@@ -102,14 +104,19 @@ fn stale_leads(view: &View<'_>, cluster: &Cluster, least: u64) -> Vec<StaleLead>
         let from = successor.map_or(u64::MAX, |next| next.time.saturating_add(least));
         let to = end.map_or(u64::MAX, |end| end.time);
         if from < to {
-            stale.push(StaleLead { node: act.node, from, to });
+            stale.push(StaleLead { node: act.node, log: act.log, from, to });
         }
     }
     stale
 }
 
-/// The names of the requests that a follower has answered by itself. A leader does not answer those as the leader: the tail of a
-/// chain serves its reads whoever leads the masters.
+/// Whether a server consulted a log for a request. The leader of a shard or of a nested protocol leads only that part of its
+/// server: the tail of a chain serves its reads whoever leads the masters.
+fn uses_log(view: &View<'_>, request: StoredSpan<'_>, log: Sym) -> bool {
+    log == Sym::EMPTY || request.events().any(|event| log_of(view.store, event) == log)
+}
+
+/// The names of the requests that a follower has answered by itself. A leader does not answer those as the leader.
 fn answered_by_followers(view: &View<'_>, cluster: &Cluster, answers: &[StoredSpan<'_>]) -> BTreeSet<Sym> {
     let changes = cluster.acts.iter().filter(|act| matches!(act.deed, Deed::Elected | Deed::Deposed));
     let changes: Vec<&Act> = changes.collect();
