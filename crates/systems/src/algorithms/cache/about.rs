@@ -5,6 +5,7 @@ use crate::algorithms::common::{
     APPEND, EXPIRY, ExactlyOnce, LEADER, MIXED, MOST_UNCOMMITTED, MULTI_KEY, PIECE, READS, SNAPSHOT_AFTER,
     TOLERATED_WITH_BLOBS, TRANSACTIONS, TRANSFER, reconfigure,
 };
+use crate::algorithms::raft::{ELECTION_TIMEOUT, HEARTBEAT};
 use crate::node::{Allowed, Promise, SystemInfo, SystemOption};
 use crate::registry::Entry;
 
@@ -38,6 +39,8 @@ pub(super) static ABOUT: SystemInfo = SystemInfo {
         PIECE,
         TRANSFER,
         MOST_UNCOMMITTED,
+        HEARTBEAT,
+        ELECTION_TIMEOUT,
     ],
     workloads: &[READS, MIXED, APPEND, MULTI_KEY, EXPIRY, TRANSACTIONS],
     invariants: INVARIANTS,

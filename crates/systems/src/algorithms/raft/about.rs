@@ -8,6 +8,22 @@ use crate::algorithms::common::{
 use crate::node::{Allowed, Promise, SystemInfo, SystemOption};
 use crate::registry::Entry;
 
+pub(crate) const HEARTBEAT: SystemOption = SystemOption {
+    name: "heartbeat",
+    summary: "the interval between a leader's heartbeats",
+    default: "50ms",
+    allowed: Allowed::Time(1, 10_000),
+    tries: &[],
+};
+
+pub(crate) const ELECTION_TIMEOUT: SystemOption = SystemOption {
+    name: "election-timeout",
+    summary: "the minimum time without a leader after which a follower starts an election; the maximum is twice that",
+    default: "150ms",
+    allowed: Allowed::Time(1, 100_000),
+    tries: &[],
+};
+
 pub(super) static ABOUT: SystemInfo = SystemInfo {
     entry: Entry {
         id: "raft",
@@ -38,20 +54,8 @@ pub(super) static ABOUT: SystemInfo = SystemInfo {
         PIECE,
         TRANSFER,
         MOST_UNCOMMITTED,
-        SystemOption {
-            name: "heartbeat",
-            summary: "the interval between a leader's heartbeats",
-            default: "50ms",
-            allowed: Allowed::Time(1, 10_000),
-            tries: &[],
-        },
-        SystemOption {
-            name: "election-timeout",
-            summary: "the minimum time without a leader after which a follower starts an election; the maximum is twice that",
-            default: "150ms",
-            allowed: Allowed::Time(1, 100_000),
-            tries: &[],
-        },
+        HEARTBEAT,
+        ELECTION_TIMEOUT,
     ],
     workloads: &[MIXED, APPEND, READS],
     invariants: invariants::ALL,

@@ -38,6 +38,7 @@ use crate::node::{
     Algorithm, Barrier, Effects, LogRole, LogStatus, NodeId, NodeInput, Process, Quorum, Recovered, Setup, Timer,
 };
 use about::ABOUT;
+pub(crate) use about::{ELECTION_TIMEOUT, HEARTBEAT};
 pub use group::of_the_log;
 pub use invariants::Invariants;
 pub use message::Message;
