@@ -8,6 +8,8 @@ mod builder;
 #[doc(hidden)]
 pub mod commands;
 mod declaration;
+#[doc(hidden)]
+pub mod digests;
 mod numbers;
 mod operation;
 mod ordering;

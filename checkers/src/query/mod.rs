@@ -12,6 +12,7 @@
 mod anomalies;
 mod clocks;
 mod custom;
+mod digested;
 mod documents;
 mod happens_before;
 mod infer;
@@ -305,6 +306,7 @@ impl Prepared<'_> {
     fn allow_for_gaps(&self, property: &'static PropertyEntry, outcome: Outcome) -> Outcome {
         let outcome = self.unless_lost(property, outcome);
         let outcome = self.unless_changed_unseen(property, outcome);
+        let outcome = self.unless_digested(outcome);
         self.unless_sampled(property, outcome)
     }
 

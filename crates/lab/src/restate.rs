@@ -14,6 +14,7 @@
 //! clocks of the servers to any time.
 
 use crate::node::{ClientOperation, NodeId, Performed, Promise, Response};
+use causet_checkers::history::digests::is_digest;
 use causet_checkers::history::{Complete, Completion, History, HistoryBuilder, OPEN, Status, Value};
 use std::borrow::Cow;
 use std::collections::{BTreeMap, BTreeSet};
@@ -147,6 +148,9 @@ fn as_transaction(of: &Performed) -> Option<Performed> {
             }
             ("GET", []) => {
                 let text = if reply.is_nil() { "" } else { reply.as_str()? };
+                if is_digest(text) {
+                    return None;
+                }
                 let words = Value::list(text.split_terminator(' ').map(Value::str));
                 input.push(Value::list(["r".into(), key.clone(), Value::Nil]));
                 output.push(Value::list(["r".into(), key.clone(), words]));

@@ -9,7 +9,7 @@ use crate::registry::no_such;
 use crate::runtime::{self, ServeOptions, ServerNews, ShellProgram, SpanTarget, Storage};
 use crate::units::duration;
 use causet_systems::algorithms;
-use causet_systems::runtime::OtlpProtocol;
+use causet_systems::runtime::{OtlpProtocol, OtlpVariables};
 use std::path::PathBuf;
 use std::sync::Arc;
 use std::time::Duration;
@@ -69,13 +69,13 @@ pub(in crate::cli) struct Arguments {
     /// Maximum clock error; spanner's commit wait is twice as long
     #[arg(long, value_name = "DURATION", value_parser = duration, default_value = "7ms")]
     clock_uncertainty: Duration,
-    /// Export spans to this OTLP endpoint, with the headers in OTEL_EXPORTER_OTLP_HEADERS
+    /// Export spans to this OTLP endpoint, with OTEL_EXPORTER_OTLP_HEADERS and OTEL_EXPORTER_OTLP_TIMEOUT
     #[arg(long, value_name = "URL", group = "spans", help_heading = "Tracing")]
     otlp: Option<String>,
-    /// Protocol of the --otlp endpoint
-    #[arg(long, value_name = "PROTOCOL", value_parser = ["http", "grpc"], default_value = "http")]
+    /// Protocol of the --otlp endpoint [default: as in OTEL_EXPORTER_OTLP_PROTOCOL, else http]
+    #[arg(long, value_name = "PROTOCOL", value_parser = ["http", "grpc"])]
     #[arg(requires = "otlp", help_heading = "Tracing")]
-    otlp_protocol: String,
+    otlp_protocol: Option<String>,
     /// Append spans to this file, as OTLP JSON
     #[arg(long, value_name = "PATH", group = "spans", help_heading = "Tracing")]
     traces: Option<PathBuf>,
@@ -95,7 +95,7 @@ pub(in crate::cli) struct Arguments {
 
 pub(in crate::cli) fn run(args: &Arguments, global: &Global) -> Result<u8, String> {
     let system = system(&args.system)?;
-    let options = options(args, system)?;
+    let mut options = options(args, system)?;
     let (name, id, quiet) = (format!("n{}", options.index + 1), system.about().entry.id, global.quiet);
     let tell = move |news| match news {
         ServerNews::Ready { clients, servers } => {
@@ -110,6 +110,13 @@ pub(in crate::cli) fn run(args: &Arguments, global: &Global) -> Result<u8, Strin
     };
     if global.max_memory.is_some() {
         tell(ServerNews::Warning("--max-memory does not limit a server".to_owned()));
+    }
+    if let Some(url) = &args.otlp {
+        let variables = otlp_variables(args)?;
+        variables.warnings.into_iter().map(ServerNews::Warning).for_each(&tell);
+        options.spans.push(SpanTarget::Otlp { url: url.clone(), headers: variables.headers });
+        options.otlp_protocol = variables.protocol;
+        options.otlp_timeout = variables.timeout;
     }
     let mut without_progress = global.clone();
     without_progress.quiet = true;
@@ -167,16 +174,6 @@ fn options(args: &Arguments, system: &dyn System) -> Result<ServeOptions, String
         let secret = std::fs::read(path).map_err(|error| format!("{}: {error}", path.display()))?;
         options.secret = Some(secret.trim_ascii().to_vec());
     }
-    if let Some(url) = &args.otlp {
-        let headers = std::env::var("OTEL_EXPORTER_OTLP_HEADERS").unwrap_or_default();
-        let pair = |header: &str| {
-            header.split_once('=').map(|(name, value)| (name.trim().to_owned(), unescaped(value.trim())))
-        };
-        let headers = headers.split(',').filter(|header| !header.trim().is_empty()).map(pair).collect::<Option<_>>();
-        let headers = headers.ok_or("OTEL_EXPORTER_OTLP_HEADERS: expected NAME=VALUE,…")?;
-        options.spans.push(SpanTarget::Otlp { url: url.clone(), headers });
-        options.otlp_protocol = if args.otlp_protocol == "grpc" { OtlpProtocol::Grpc } else { OtlpProtocol::Http };
-    }
     if let Some((map, reduce)) = args.map.as_ref().zip(args.reduce.as_ref()) {
         options.program = Arc::new(ShellProgram::new(map, reduce));
     }
@@ -187,12 +184,8 @@ fn options(args: &Arguments, system: &dyn System) -> Result<ServeOptions, String
     Ok(options)
 }
 
-/// Decodes `%20` and the like.
-fn unescaped(text: &str) -> String {
-    let mut parts = text.split('%');
-    let first = parts.next().unwrap_or_default().to_owned();
-    parts.fold(first, |text, part| match part.get(..2).and_then(|digits| u8::from_str_radix(digits, 16).ok()) {
-        Some(byte) => format!("{text}{}{}", char::from(byte), &part[2..]),
-        None => format!("{text}%{part}"),
-    })
+fn otlp_variables(args: &Arguments) -> Result<OtlpVariables, String> {
+    let protocol = args.otlp_protocol.as_deref();
+    let protocol = protocol.map(|name| if name == "grpc" { OtlpProtocol::Grpc } else { OtlpProtocol::Http });
+    OtlpVariables::read(protocol, &|name| Some(std::env::var_os(name)?.to_string_lossy().into_owned()))
 }

@@ -86,13 +86,14 @@ fn a_sample_has_few_but_whole_traces_and_follows_the_caller() {
 #[cfg(feature = "collect")]
 #[test]
 fn a_collector_checks_what_a_server_sends() {
-    export_to_a_collector("http", "OTLP/HTTP on ");
-    export_to_a_collector("grpc", "OTLP/gRPC on ");
+    export_to_a_collector(&["--otlp-protocol", "http"], "OTLP/HTTP on ");
+    export_to_a_collector(&["--otlp-protocol", "grpc"], "OTLP/gRPC on ");
+    export_to_a_collector(&[], "OTLP/gRPC on ");
 }
 
 /// `announcement` precedes the address of the protocol in the collector's output.
 #[cfg(feature = "collect")]
-fn export_to_a_collector(protocol: &str, announcement: &str) {
+fn export_to_a_collector(flags: &[&str], announcement: &str) {
     let data = Desk::new();
     data.write("token", "sesame");
     let mut command = causet("collect --check linearizable --timeout 5m --token-file");
@@ -105,31 +106,50 @@ fn export_to_a_collector(protocol: &str, announcement: &str) {
     let address = format!("http://{}", address.trim_start_matches("http://"));
     assert!(notes.any(|line| line.contains("storing traces")));
     let collector = Server { child, address };
-    let mut command = serve("raft", &data.join("n1"), &["--otlp", &collector.address, "--otlp-protocol", protocol]);
+    let mut command = serve("raft", &data.join("n1"), &["--otlp", &collector.address]);
+    command.args(flags).env("OTEL_EXPORTER_OTLP_PROTOCOL", "grpc");
     let server = Server::start(command.env("OTEL_EXPORTER_OTLP_HEADERS", "authorization=Bearer%20sesame"));
     let mut client = server.connect().ready();
     assert_eq!((client.say("SET k v"), client.say("GET k")), ("+OK".to_owned(), "v".to_owned()));
+
+    // As JSON, each of these is larger than a request may be.
+    let long = |last: u8| [vec![0; (1 << 20) - 1], vec![last]].concat();
+    for value in [long(1), long(2)] {
+        client.send(&[b"SET", b"long", &value]);
+        assert_eq!(client.reply(), b"+OK");
+        client.send(&[b"GET", b"long"]);
+        assert!(client.reply() == value);
+    }
     server.terminate();
     collector.terminate();
-    data.run("convert --to jsonl store").prints(r#""output":"v""#);
+
+    data.run("check store").exits(0);
+    let history = data.run("convert --to jsonl store").prints(r#""output":"v""#).stdout;
+    let digests: Vec<&str> = history.split("sha256:").skip(1).map(|rest| &rest[..64]).collect();
+    assert!(matches!(digests[..], [a, b, c, d] if a == b && b != c && c == d), "{history}");
 }
 
 /// An export request over HTTP.
 struct Export {
     connection: BufReader<TcpStream>,
-    line: String,
+    /// The request line and the headers.
+    head: Vec<String>,
     body: Vec<u8>,
 }
 
 impl Export {
     fn accept(listener: &TcpListener) -> Self {
-        let mut connection = BufReader::new(listener.accept().unwrap().0);
+        Self::next_on(BufReader::new(listener.accept().unwrap().0))
+    }
+
+    fn next_on(mut connection: BufReader<TcpStream>) -> Self {
+        connection.get_ref().set_read_timeout(Some(Duration::from_secs(60))).unwrap();
         let head: Vec<String> =
             (&mut connection).lines().map(Result::unwrap).take_while(|line| !line.is_empty()).collect();
         let length = head.iter().find_map(|line| line.strip_prefix("content-length: ")).unwrap();
         let mut body = vec![0; length.parse().unwrap()];
         connection.read_exact(&mut body).unwrap();
-        Self { connection, line: head[0].clone(), body }
+        Self { connection, head, body }
     }
 
     fn answer(&mut self, status: u16, body: &[u8]) {
@@ -167,6 +187,78 @@ fn an_export_is_retried_until_it_is_accepted_or_rejected() {
 }
 
 #[test]
+fn the_standard_variables_set_headers_and_timeout() {
+    let listener = TcpListener::bind("127.0.0.1:0").unwrap();
+    let url = format!("http://{}", listener.local_addr().unwrap());
+    let data = Desk::new();
+    let mut command = serve("raft", &data, &["--otlp", &url]);
+    command.env("OTEL_EXPORTER_OTLP_HEADERS", "general=1").env("OTEL_EXPORTER_OTLP_TRACES_HEADERS", "key=ses%20ame");
+    command.env("OTEL_EXPORTER_OTLP_TIMEOUT", "700").env("OTEL_EXPORTER_OTLP_PROTOCOL", "udp");
+    let server = Server::start(&mut command);
+
+    let unanswered = Export::accept(&listener);
+    let has = |start: &str| unanswered.head.iter().any(|line| line.starts_with(start));
+    assert!(has("key: ses ame") && has("user-agent: Causet-OTLP-Exporter-Rust/") && !has("general"));
+    assert!(receive(&listener, Some(200)) == unanswered.body);
+
+    drop(listener);
+    let said = server.terminate();
+    assert!(said.contains(r#"OTEL_EXPORTER_OTLP_PROTOCOL="udp" is ignored"#), "{said}");
+    assert!(!said.contains("ses ame"), "{said}");
+}
+
+#[test]
+fn malformed_headers_are_not_quoted_and_matter_only_with_the_flag() {
+    let listener = TcpListener::bind("127.0.0.1:0").unwrap();
+    let url = format!("http://{}", listener.local_addr().unwrap());
+    let data = Desk::new();
+    for headers in ["Authorization: Basic sesame==", "sesame", "key=sesame%0A"] {
+        let said = refusal(serve("raft", &data, &["--otlp", &url]).env("OTEL_EXPORTER_OTLP_HEADERS", headers));
+        assert!(said.contains("header 1") && !said.contains("sesame"), "{said}");
+    }
+
+    let mut command = serve("raft", &data, &[]);
+    command.env("OTEL_EXPORTER_OTLP_ENDPOINT", &url).env("OTEL_EXPORTER_OTLP_HEADERS", "sesame");
+    Server::start(&mut command).terminate();
+    listener.set_nonblocking(true).unwrap();
+    assert!(listener.accept().is_err());
+}
+
+#[test]
+fn digests_are_compared_only_with_digests() {
+    use serde_json::json;
+
+    let digest = |digit: &str| format!("…sha256:{}", digit.repeat(64));
+    let (one, two, whole) = (digest("1"), digest("2"), "a".repeat(70_000));
+    let put = |value: &str| json!({"f": "put", "key": "k", "input": value});
+    let get = |value: &str| json!({"f": "get", "key": "k", "output": value});
+    let append = json!({"f": "append", "key": "k", "input": "b"});
+    let refused = json!({"f": "cas", "key": "k", "input": [one, "b"], "output": false});
+    let put_many = json!({"f": "multi-put", "input": [["k", whole], ["other", "a"]]});
+    let stale = [json!({"f": "put", "key": "s", "input": "a"}), json!({"f": "get", "key": "s", "output": null})];
+
+    for (operations, code) in [
+        (vec![put(&one), get(&one)], 0),
+        (vec![put(&one), put(&two), get(&one)], 1),
+        (vec![put(&one), append, get(&two)], 3),
+        (vec![put(&whole), get(&one)], 3),
+        (vec![put(&whole), refused], 3),
+        (vec![put_many, get(&one)], 3),
+        ([[put(&whole), get(&one)], stale].concat(), 1),
+    ] {
+        let mut history = String::new();
+        for (mut operation, at) in operations.into_iter().zip(0..) {
+            let rest = json!({"process": "a", "call": 2 * at, "return": 2 * at + 1, "status": "ok"});
+            operation.as_object_mut().unwrap().extend(rest.as_object().unwrap().clone());
+            history += &format!("{operation}\n");
+        }
+        let data = Desk::new();
+        data.write("history.jsonl", history);
+        data.run("check --model kv history.jsonl").exits(code);
+    }
+}
+
+#[test]
 fn a_partial_success_is_reported_and_not_retried() {
     use opentelemetry_proto::tonic::collector::trace::v1::{ExportTracePartialSuccess, ExportTraceServiceResponse};
     use prost::Message;
@@ -179,12 +271,15 @@ fn a_partial_success_is_reported_and_not_retried() {
         let mut client = server.connect().ready();
 
         let mut first = Export::accept(&listener);
-        assert_eq!(first.line, "POST /v1/traces?key=sesame HTTP/1.1");
+        assert_eq!(first.head[0], "POST /v1/traces?key=sesame HTTP/1.1");
         let partial_success = Some(ExportTracePartialSuccess { rejected_spans, error_message: "too old".to_owned() });
         first.answer(200, &ExportTraceServiceResponse { partial_success }.encode_to_vec());
         assert_eq!(client.say("SET k v"), "+OK");
-        assert!(receive(&listener, Some(200)) != first.body);
+        let mut second = Export::next_on(first.connection);
+        second.answer(200, &[]);
+        assert!(second.body != first.body);
 
+        drop(second);
         drop(listener);
         let said = server.terminate();
         assert!(said.lines().any(|line| line.contains(warning) && line.contains("too old")), "{said}");

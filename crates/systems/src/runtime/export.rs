@@ -2,8 +2,9 @@
 //! for it. Failed requests are retried (`backlog.rs`); spans that find no room are counted and lost.
 
 use super::backlog::{Backlog, Batch, Losses};
+use super::long_values::{takes_digests, with_digests};
 use super::options::Layout;
-use super::otlp::{Endpoint, OtlpProtocol};
+use super::otlp::Endpoint;
 use super::span::{Event, SERVER_BITS, Span};
 use super::{ServeOptions, ServerNews, SpanTarget, Tell};
 use crate::formats::json_text;
@@ -12,6 +13,7 @@ use crate::node::record::attributes::{ExactPlace, clock_pairs, operation_pairs, 
 use crate::node::record::{SpanRole, attributes};
 use crate::node::{Cluster, Declared, Promise, SystemInfo};
 use crate::store::{NewLink, NewScope, NewSpan, SpanStore, StoreBuilder};
+use causet_checkers::history::Value;
 use std::fs::{File, OpenOptions};
 use std::io::{self, Read, Seek, SeekFrom, Write};
 use std::sync::atomic::{AtomicBool, Ordering};
@@ -59,7 +61,7 @@ impl Exporter {
         if options.spans.is_empty() {
             return Ok(None);
         }
-        let open = |target| Sink::open(target, options.otlp_protocol);
+        let open = |target| Sink::open(target, options);
         let sinks: Vec<Sink> = options.spans.iter().map(open).collect::<Result<_, _>>()?;
         let is_eager = options.sample >= 1.0 && sinks.iter().all(|sink| matches!(sink, Sink::File(..)));
         let (queue, tell) = (Arc::new(Queue::default()), tell.clone());
@@ -99,8 +101,7 @@ fn work(queue: &Queue, mut sinks: Vec<Sink>, origin: &Origin, pause: Duration, t
 
         sinks.iter_mut().for_each(|sink| sink.retry(is_last, &mut losses));
         for batch in spans.chunks(BATCH) {
-            let store = origin.store(batch);
-            sinks.iter_mut().for_each(|sink| sink.write(&store, batch, origin, &mut losses));
+            sinks.iter_mut().for_each(|sink| sink.write(batch, origin, &mut losses));
         }
         if is_last {
             sinks.drain(..).for_each(|sink| sink.close(&mut losses));
@@ -139,10 +140,11 @@ enum Sink {
 }
 
 impl Sink {
-    fn open(target: &SpanTarget, protocol: OtlpProtocol) -> Result<Self, String> {
+    fn open(target: &SpanTarget, options: &ServeOptions) -> Result<Self, String> {
         match target {
             SpanTarget::Otlp { url, headers } => {
-                Ok(Self::Otlp(Box::new(Endpoint::new(url, headers, protocol)?), Backlog::default()))
+                let endpoint = Endpoint::new(url, headers, options.otlp_protocol, options.otlp_timeout)?;
+                Ok(Self::Otlp(Box::new(endpoint), Backlog::default()))
             }
             SpanTarget::File(path) => {
                 let file = OpenOptions::new().read(true).append(true).create(true).open(path).and_then(end_line);
@@ -152,8 +154,8 @@ impl Sink {
         }
     }
 
-    /// `store` has the same spans as `spans`.
-    fn write(&mut self, store: &SpanStore, spans: &[Span], origin: &Origin, losses: &mut Losses) {
+    fn write(&mut self, spans: &[Span], origin: &Origin, losses: &mut Losses) {
+        let store = &origin.store(spans, matches!(self, Self::Otlp(..)));
         match self {
             Self::File(file, name) => {
                 let mut lines = Vec::new();
@@ -167,7 +169,7 @@ impl Sink {
                     let parts = body.len().div_ceil(MAX_REQUEST_BYTES);
                     drop(body);
                     for part in spans.chunks(spans.len().div_ceil(parts)) {
-                        self.write(&origin.store(part), part, origin, losses);
+                        self.write(part, origin, losses);
                     }
                     return;
                 }
@@ -218,7 +220,8 @@ struct Origin {
 }
 
 impl Origin {
-    fn store(&self, spans: &[Span]) -> SpanStore {
+    /// `is_bounded`: whether long values become digests.
+    fn store(&self, spans: &[Span], is_bounded: bool) -> SpanStore {
         let mut store = StoreBuilder::new();
         let name = store.string("causet-serve");
         let scope = store.scope(NewScope { name, ..NewScope::default() });
@@ -226,7 +229,7 @@ impl Origin {
             let resource = resource(&service, &format!("n{}", self.layout.me), self.incarnation.into(), &mut store);
             for span in spans.iter().filter(|span| (role(span) == SpanRole::Client) == of_clients) {
                 span.events.iter().for_each(|event| add_event(event, self.layout.cluster(), &mut store));
-                let span = new_span(span, self.promises, &mut store);
+                let span = new_span(span, self, is_bounded, &mut store);
                 store.span(NewSpan { resource, scope, ..span });
             }
         }
@@ -253,7 +256,7 @@ fn add_event(event: &Event, cluster: Cluster, store: &mut StoreBuilder) {
     attributes::add_event((event.kind, &event.about, values), event.time, cluster, pairs, store);
 }
 
-fn new_span(span: &Span, promises: &[Promise], store: &mut StoreBuilder) -> NewSpan {
+fn new_span(span: &Span, origin: &Origin, is_bounded: bool, store: &mut StoreBuilder) -> NewSpan {
     if let Some(sender) = span.link {
         store.link(NewLink { trace_id: sender.trace_id, span_id: sender.parent_id, ..NewLink::default() });
     }
@@ -262,8 +265,10 @@ fn new_span(span: &Span, promises: &[Promise], store: &mut StoreBuilder) -> NewS
         pairs.extend(clock_pairs(stamp, lane, store));
     }
     if let Some(about @ (operation, ..)) = span.operation.as_deref() {
-        let declared = Declared::new(promises, &operation.function, operation.level.as_deref());
-        status_code = operation_pairs(about, &declared, &json_text, &mut pairs, store);
+        let declared = Declared::new(origin.promises, &operation.function, operation.level.as_deref());
+        let has_digests = is_bounded && takes_digests(origin.system, &operation.function);
+        let text = |value: &Value| if has_digests { json_text(&with_digests(value)) } else { json_text(value) };
+        status_code = operation_pairs(about, &declared, &text, &mut pairs, store);
     }
     NewSpan {
         trace_id: span.context.trace_id,

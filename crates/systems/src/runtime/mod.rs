@@ -21,11 +21,13 @@ mod http;
 mod index;
 mod input;
 mod jobs;
+mod long_values;
 mod members;
 mod metrics;
 mod multi;
 mod options;
 mod otlp;
+mod otlp_variables;
 mod peers;
 mod pipelined;
 mod replies;
@@ -47,6 +49,8 @@ mod wal;
 pub use options::{ServeOptions, SpanTarget};
 #[doc(hidden)]
 pub use otlp::OtlpProtocol;
+#[doc(hidden)]
+pub use otlp_variables::OtlpVariables;
 pub use storage::Storage;
 pub use tasks::{MapReduceProgram, ShellProgram, WordCount};
 

@@ -89,6 +89,9 @@ pub struct ServeOptions {
     /// How spans travel to a receiver of OTLP.
     #[doc(hidden)]
     pub otlp_protocol: OtlpProtocol,
+    /// How long one request to that receiver may take.
+    #[doc(hidden)]
+    pub otlp_timeout: Duration,
     /// The share of the traces that is kept, above 0 and at most 1.
     pub sample: f64,
     /// How far the clock may be from the true time.
@@ -118,6 +121,7 @@ impl ServeOptions {
             secret: None,
             spans: Vec::new(),
             otlp_protocol: OtlpProtocol::Http,
+            otlp_timeout: super::otlp::DEFAULT_TIMEOUT,
             sample: 1.0,
             clock_uncertainty: Duration::from_millis(7),
             files: None,

@@ -1,4 +1,4 @@
-//! One export request to a receiver of OTLP, over HTTP or gRPC, and what its response means for the spans.
+//! Export requests to a receiver of OTLP, over HTTP or gRPC, and what their responses mean for the spans.
 //!
 //! A unary gRPC call is one length-prefixed message in each direction, and a status in the trailers. The sections "Partial
 //! Success", "Failures" and "Throttling" of the specification say which responses allow a retry, and when.
@@ -9,16 +9,24 @@ use base64::prelude::BASE64_STANDARD_NO_PAD;
 use causet_platform::net;
 use causet_platform::net::http::HttpConnection;
 use causet_platform::net::otlp::{OtlpResponse, RpcStatus, grpc_frame};
+use flate2::read::{MultiGzDecoder, ZlibDecoder};
 use http_body_util::{BodyExt, Limited};
 use hyper::body::Bytes;
-use hyper::header::{CONTENT_TYPE, DATE, HOST, HeaderName, HeaderValue, RETRY_AFTER, TE};
+use hyper::header::{
+    ACCEPT_ENCODING, CONTENT_ENCODING, CONTENT_TYPE, DATE, HOST, HeaderName, HeaderValue, RETRY_AFTER, TE, USER_AGENT,
+};
 use hyper::{HeaderMap, Request, Response, Uri};
 use percent_encoding::percent_decode;
 use prost::Message;
-use std::io;
+use std::io::{self, Read};
 use std::time::{Duration, SystemTime};
+use tokio::runtime::Runtime;
 
-const PATIENCE: Duration = Duration::from_secs(5);
+pub(super) const DEFAULT_TIMEOUT: Duration = Duration::from_secs(10);
+/// By default, a gRPC server closes a connection that pings more often.
+const PING_INTERVAL: Duration = Duration::from_secs(300);
+const EXPORTER: &str = concat!("Causet-OTLP-Exporter-Rust/", env!("CARGO_PKG_VERSION"));
+const ACCEPTED_ENCODINGS: &str = "gzip,deflate";
 const MAX_RESPONSE_BYTES: usize = 4 << 20;
 const HTTP_PATH: &str = "/v1/traces";
 const GRPC_PATH: &str = "/opentelemetry.proto.collector.trace.v1.TraceService/Export";
@@ -42,10 +50,24 @@ pub(super) struct Endpoint {
     address: String,
     target: Uri,
     headers: HeaderMap,
+    timeout: Duration,
+    /// The connection of the last request, if that got a response.
+    kept: Option<KeptConnection>,
+}
+
+/// The runtime drives the connection only during a request, and closes it when it is dropped.
+struct KeptConnection {
+    connection: HttpConnection,
+    runtime: Runtime,
 }
 
 impl Endpoint {
-    pub(super) fn new(url: &str, further: &[(String, String)], protocol: OtlpProtocol) -> Result<Self, String> {
+    pub(super) fn new(
+        url: &str,
+        further: &[(String, String)],
+        protocol: OtlpProtocol,
+        timeout: Duration,
+    ) -> Result<Self, String> {
         let malformed = || match protocol {
             OtlpProtocol::Http => format!("`{url}`: expected a URL of OTLP over HTTP, such as http://127.0.0.1:4318"),
             OtlpProtocol::Grpc => {
@@ -64,6 +86,7 @@ impl Endpoint {
             OtlpProtocol::Http => {
                 headers.insert(HOST, HeaderValue::from_str(authority.as_str()).map_err(|_| malformed())?);
                 headers.insert(CONTENT_TYPE, HeaderValue::from_static("application/x-protobuf"));
+                headers.insert(ACCEPT_ENCODING, HeaderValue::from_static(ACCEPTED_ENCODINGS));
                 let query = uri.query().map(|query| format!("?{query}")).unwrap_or_default();
                 format!("{}{HTTP_PATH}{query}", path.strip_suffix(HTTP_PATH).unwrap_or(path))
             }
@@ -71,21 +94,30 @@ impl Endpoint {
             OtlpProtocol::Grpc => {
                 headers.insert(CONTENT_TYPE, HeaderValue::from_static("application/grpc"));
                 headers.insert(TE, HeaderValue::from_static("trailers"));
+                headers.insert("grpc-accept-encoding", HeaderValue::from_static(ACCEPTED_ENCODINGS));
+                headers.extend(grpc_timeout(timeout).map(|value| (HeaderName::from_static("grpc-timeout"), value)));
                 format!("http://{address}{GRPC_PATH}")
             }
         };
-        for (name, value) in further {
-            let pair = HeaderName::try_from(name).ok().zip(HeaderValue::try_from(value).ok());
-            headers.extend([pair.ok_or_else(|| format!("the header `{name}` is malformed"))?]);
+
+        for ((name, value), number) in further.iter().zip(1..) {
+            // Even the name may be part of a secret, as in `Authorization: Basic YQ==`.
+            let (Ok(name), Ok(mut value)) = (HeaderName::try_from(name), HeaderValue::try_from(value)) else {
+                return Err(format!("OTLP header {number} has a character that HTTP forbids in its name or value"));
+            };
+            value.set_sensitive(true);
+            headers.append(name, value);
         }
-        Ok(Self { protocol, address, target: target.parse().map_err(|_| malformed())?, headers })
+        headers.entry(USER_AGENT).or_insert(HeaderValue::from_static(EXPORTER));
+
+        Ok(Self { protocol, address, target: target.parse().map_err(|_| malformed())?, headers, timeout, kept: None })
     }
 
-    pub(super) fn export(&self, body: Bytes) -> Result<(), ExportError> {
-        let threads = tokio::runtime::Builder::new_current_thread().enable_all().build();
-        let request = async { tokio::time::timeout(PATIENCE, self.post(body)).await? };
-        let response = threads.and_then(|threads| threads.block_on(request)).map_err(|error| {
-            ExportError::Retryable { reason: format!("{}: {error}", self.address), retry_after: Duration::ZERO }
+    pub(super) fn export(&mut self, body: Bytes) -> Result<(), ExportError> {
+        let body = if self.protocol == OtlpProtocol::Grpc { grpc_frame(&body).into() } else { body };
+        let response = self.exchange(&body).map_err(|error| ExportError::Retryable {
+            reason: format!("{}: {error}", self.address),
+            retry_after: Duration::ZERO,
         })?;
 
         match self.protocol {
@@ -94,14 +126,45 @@ impl Endpoint {
         }
     }
 
-    /// The response has its trailers among its headers, where gRPC puts them itself if there is no message.
-    async fn post(&self, body: Bytes) -> io::Result<Response<Bytes>> {
-        let stream = net::connect(&self.address).await?;
-        let (connection, body) = match self.protocol {
-            OtlpProtocol::Http => (HttpConnection::http1(stream).await, body),
-            OtlpProtocol::Grpc => (HttpConnection::http2(stream, PATIENCE, PATIENCE).await, grpc_frame(&body).into()),
+    /// Sends a request within the timeout, and keeps the connection if there is a response.
+    fn exchange(&mut self, body: &Bytes) -> io::Result<Response<Bytes>> {
+        let (runtime, earlier) = match self.kept.take() {
+            Some(kept) => (kept.runtime, Some(kept.connection)),
+            None => (tokio::runtime::Builder::new_current_thread().enable_all().build()?, None),
         };
-        let mut connection = connection.map_err(io::Error::other)?;
+
+        let attempts = async {
+            // A receiver may close an idle connection at any time, which is no outage.
+            if let Some(mut connection) = earlier
+                && let Ok(response) = self.post(&mut connection, body.clone()).await
+            {
+                return Ok((connection, response));
+            }
+            let mut connection = self.connect().await?;
+            let response = self.post(&mut connection, body.clone()).await?;
+            io::Result::Ok((connection, response))
+        };
+        let Ok(result) = runtime.block_on(async { tokio::time::timeout(self.timeout, attempts).await }) else {
+            let reason = format!("no response within {:?}; see OTEL_EXPORTER_OTLP_TIMEOUT", self.timeout);
+            return Err(io::Error::new(io::ErrorKind::TimedOut, reason));
+        };
+
+        let (connection, response) = result?;
+        self.kept = Some(KeptConnection { connection, runtime });
+        Ok(response)
+    }
+
+    async fn connect(&self) -> io::Result<HttpConnection> {
+        let stream = net::connect(&self.address).await?;
+        let connection = match self.protocol {
+            OtlpProtocol::Http => HttpConnection::http1(stream).await,
+            OtlpProtocol::Grpc => HttpConnection::http2(stream, PING_INTERVAL, self.timeout).await,
+        };
+        connection.map_err(io::Error::other)
+    }
+
+    /// The response has its trailers among its headers, where gRPC puts them itself if there is no message.
+    async fn post(&self, connection: &mut HttpConnection, body: Bytes) -> io::Result<Response<Bytes>> {
         let mut request = Request::post(&self.target).body(body).map_err(io::Error::other)?;
         *request.headers_mut() = self.headers.clone();
 
@@ -119,11 +182,12 @@ impl Endpoint {
     }
 
     fn http_outcome(&self, response: &Response<Bytes>) -> Result<(), ExportError> {
+        let message = decompress(response.body(), response.headers().get(CONTENT_ENCODING));
         if response.status().is_success() {
-            return self.accepted(response.body());
+            return self.accepted(message);
         }
 
-        let status = RpcStatus::decode(&response.body()[..]).unwrap_or_default();
+        let status = RpcStatus::decode(&message.unwrap_or_default()[..]).unwrap_or_default();
         let reason = self.reason(&format!("the answer is {}", response.status()), &status.message);
         match response.status().as_u16() {
             429 | 502..=504 => {
@@ -137,8 +201,7 @@ impl Endpoint {
     fn grpc_outcome(&self, response: &Response<Bytes>) -> Result<(), ExportError> {
         let text = |name: &str| response.headers().get(name).and_then(|value| value.to_str().ok()).unwrap_or_default();
         let code = match text("grpc-status").parse::<u32>() {
-            // The message follows a flag and its length.
-            Ok(0) => return self.accepted(response.body().get(5..).unwrap_or_default()),
+            Ok(0) => return self.accepted(grpc_message(response)),
             Ok(code) => code,
             // A proxy has answered. gRPC takes the same statuses for temporary as OTLP over HTTP does.
             Err(_) if !response.status().is_success() => return self.http_outcome(response),
@@ -156,9 +219,14 @@ impl Endpoint {
         }
     }
 
-    /// A success whose message is unreadable or empty is a full one.
-    fn accepted(&self, message: &[u8]) -> Result<(), ExportError> {
-        let partial = OtlpResponse::decode(message).unwrap_or_default().partial_success.unwrap_or_default();
+    /// A success whose message is empty or no protobuf is a full one.
+    fn accepted(&self, message: io::Result<Vec<u8>>) -> Result<(), ExportError> {
+        let message = message.map_err(|error| ExportError::PartlyRejected {
+            spans: 0,
+            reason: self.reason("the answer may reject spans, but can't be decompressed", &error.to_string()),
+        })?;
+
+        let partial = OtlpResponse::decode(&message[..]).unwrap_or_default().partial_success.unwrap_or_default();
         let spans = usize::try_from(partial.rejected).unwrap_or(0);
         if spans == 0 && partial.error_message.is_empty() {
             return Ok(());
@@ -172,6 +240,42 @@ impl Endpoint {
         let quoted = if message.is_empty() { String::new() } else { format!(": {message:?}") };
         format!("{}: {what}{quoted}", self.address)
     }
+}
+
+/// The header has at most eight digits before its unit.
+fn grpc_timeout(timeout: Duration) -> Option<HeaderValue> {
+    let text = match timeout.as_millis() {
+        milliseconds @ ..100_000_000 => format!("{milliseconds}m"),
+        milliseconds => format!("{}S", milliseconds.div_ceil(1000)),
+    };
+    text.parse().ok()
+}
+
+/// The message follows a flag for compression, and its length.
+fn grpc_message(response: &Response<Bytes>) -> io::Result<Vec<u8>> {
+    match &response.body()[..] {
+        [0, _, _, _, _, message @ ..] => Ok(message.to_vec()),
+        [_, _, _, _, _, message @ ..] => decompress(message, response.headers().get("grpc-encoding")),
+        _ => Ok(Vec::new()),
+    }
+}
+
+fn decompress(bytes: &[u8], encoding: Option<&HeaderValue>) -> io::Result<Vec<u8>> {
+    let encoding = encoding.map(|name| String::from_utf8_lossy(name.as_bytes()).to_ascii_lowercase());
+    let decoder: Box<dyn Read + '_> = match encoding.as_deref() {
+        _ if bytes.is_empty() => return Ok(Vec::new()),
+        None | Some("identity") => return Ok(bytes.to_vec()),
+        Some("gzip" | "x-gzip") => Box::new(MultiGzDecoder::new(bytes)),
+        Some("deflate") => Box::new(ZlibDecoder::new(bytes)),
+        Some(other) => return Err(io::Error::other(format!("its encoding is {other}"))),
+    };
+
+    let mut message = Vec::new();
+    decoder.take(MAX_RESPONSE_BYTES as u64 + 1).read_to_end(&mut message)?;
+    if message.len() > MAX_RESPONSE_BYTES {
+        return Err(io::Error::other(format!("it has more than {MAX_RESPONSE_BYTES} bytes")));
+    }
+    Ok(message)
 }
 
 /// `Retry-After` is a number of seconds, or a date by the receiver's clock, which may differ from ours.
@@ -196,8 +300,50 @@ mod tests {
             ("http://localhost/otlp/?a=1&b=%20", "/otlp/v1/traces?a=1&b=%20"),
             ("http://localhost/v1/traces?a=1", "/v1/traces?a=1"),
         ] {
-            assert_eq!(Endpoint::new(url, &[], OtlpProtocol::Http).unwrap().target.to_string(), target);
-            assert_eq!(Endpoint::new(url, &[], OtlpProtocol::Grpc).is_ok(), target == HTTP_PATH);
+            assert_eq!(
+                Endpoint::new(url, &[], OtlpProtocol::Http, DEFAULT_TIMEOUT).unwrap().target.to_string(),
+                target
+            );
+            assert_eq!(Endpoint::new(url, &[], OtlpProtocol::Grpc, DEFAULT_TIMEOUT).is_ok(), target == HTTP_PATH);
+        }
+    }
+
+    #[test]
+    fn a_compressed_partial_success_is_no_full_one() {
+        use causet_platform::net::otlp::PartialSuccess;
+        use flate2::Compression;
+        use flate2::read::{GzEncoder, ZlibEncoder};
+
+        let partial_success = Some(PartialSuccess { rejected: 3, error_message: "too old".to_owned() });
+        let message = OtlpResponse { partial_success }.encode_to_vec();
+        let (mut gzip, mut deflate) = (Vec::new(), Vec::new());
+        GzEncoder::new(&message[..], Compression::fast()).read_to_end(&mut gzip).unwrap();
+        ZlibEncoder::new(&message[..], Compression::fast()).read_to_end(&mut deflate).unwrap();
+        let endpoint = Endpoint::new("http://localhost", &[], OtlpProtocol::Grpc, DEFAULT_TIMEOUT).unwrap();
+
+        // What can't be decompressed causes a warning.
+        for (encoding, body, lost) in
+            [("gzip", &gzip, 3), ("deflate", &deflate, 3), ("gzip", &deflate, 0), ("br", &gzip, 0)]
+        {
+            let http = Response::builder().header(CONTENT_ENCODING, encoding).body(body.clone().into()).unwrap();
+            let mut frame = grpc_frame(body);
+            frame[0] = 1;
+            let grpc = Response::builder().header("grpc-encoding", encoding).header("grpc-status", "0");
+
+            for outcome in [endpoint.http_outcome(&http), endpoint.grpc_outcome(&grpc.body(frame.into()).unwrap())] {
+                assert!(
+                    matches!(outcome, Err(ExportError::PartlyRejected { spans, .. }) if spans == lost),
+                    "{encoding}"
+                );
+            }
+        }
+    }
+
+    #[test]
+    fn a_grpc_request_states_its_timeout() {
+        for (seconds, expected) in [(10, "10000m"), (100_000, "100000S")] {
+            let endpoint = Endpoint::new("http://localhost", &[], OtlpProtocol::Grpc, Duration::from_secs(seconds));
+            assert_eq!(endpoint.unwrap().headers["grpc-timeout"], expected);
         }
     }
 
