@@ -1,9 +1,11 @@
-# Three servers of Raft, and a collector that checks their operations while they run.
+# Three servers of Raft, a collector that checks their operations while they run, Prometheus and Grafana.
 #
 #   export CAUSET_TOKEN=$(openssl rand -hex 16) && docker compose -f integrations/compose.raft.yaml up -d
 #   REDISCLI_AUTH=$CAUSET_TOKEN redis-cli -p 6381 SET greeting hello
 #
-# The servers are at the ports 6381 to 6383. The collector's page is http://localhost:4319, with the token as its password.
+# The servers are at the ports 6381 to 6383. The password of these pages is the token.
+#   http://localhost:4319    the collector: violations, findings, live traffic
+#   http://localhost:3000    Grafana (user admin): the metrics of the collector, and causet_server_* of the servers
 name: causet-raft
 x-causet: &causet
   build:
@@ -40,6 +42,7 @@ services:
       - --data=/data/raft
       - --listen=0.0.0.0:6379
       - --secret-file=/run/secrets/token
+      - --metrics=0.0.0.0:9101
       - --otlp=http://collector:4318
     volumes: ["n1:/data"]
     ports: ["127.0.0.1:6381:6379"]
@@ -53,6 +56,7 @@ services:
       - --data=/data/raft
       - --listen=0.0.0.0:6379
       - --secret-file=/run/secrets/token
+      - --metrics=0.0.0.0:9101
       - --otlp=http://collector:4318
     volumes: ["n2:/data"]
     ports: ["127.0.0.1:6382:6379"]
@@ -66,9 +70,20 @@ services:
       - --data=/data/raft
       - --listen=0.0.0.0:6379
       - --secret-file=/run/secrets/token
+      - --metrics=0.0.0.0:9101
       - --otlp=http://collector:4318
     volumes: ["n3:/data"]
     ports: ["127.0.0.1:6383:6379"]
+  prometheus:
+    image: prom/prometheus:v3.12.0
+    secrets: [token]
+    volumes: ["./prometheus.raft.yaml:/etc/prometheus/prometheus.yml:ro"]
+  grafana:
+    image: grafana/grafana:12.4.2
+    environment:
+      GF_SECURITY_ADMIN_PASSWORD: ${CAUSET_TOKEN:?set it to a random text of at least 16 bytes}
+    volumes: ["./grafana/sources.raft.yaml:/etc/grafana/provisioning/datasources/sources.yaml:ro"]
+    ports: ["127.0.0.1:3000:3000"]
 secrets:
   token:
     environment: CAUSET_TOKEN

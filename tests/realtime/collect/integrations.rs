@@ -110,6 +110,35 @@ fn the_compose_file_has_fixed_versions_and_shows_no_spans_without_the_token() {
     assert!(!compose.keys().any(|path| path.contains("ANONYMOUS")));
 }
 
+#[test]
+fn prometheus_and_grafana_watch_the_cluster_of_raft() {
+    let compose = yaml("integrations/compose.raft.yaml");
+    let mounted = |service: &str| {
+        let volume = compose[&format!("services.{service}.volumes")][0].trim_matches('"');
+        yaml(&format!("integrations/{}", volume.split_once(':').unwrap().0))
+    };
+    let has_flag =
+        |service: &str, flag: &str| compose[&format!("services.{service}.command")].contains(&flag.to_owned());
+    assert_eq!(mounted("grafana")["datasources.url"], ["http://prometheus:9090"]);
+
+    let prometheus = mounted("prometheus");
+    let secret = &prometheus["scrape_configs.authorization.credentials_file"][0];
+    assert_eq!(compose["services.prometheus.secrets"], ["token"]);
+    let targets = &prometheus["scrape_configs.static_configs.targets"];
+    assert_eq!(targets.len(), 4);
+    for (service, port) in targets.iter().map(|target| target.split_once(':').unwrap()) {
+        let listens =
+            if port == "4319" { format!("--allow-host={service}") } else { format!("--metrics=0.0.0.0:{port}") };
+        assert!(has_flag(service, &listens) && has_flag(service, &format!("--secret-file={secret}")), "{service}");
+    }
+
+    let other = yaml("integrations/compose.yaml");
+    for setting in ["services.prometheus.image", "services.grafana.image", "services.grafana.ports"] {
+        assert_eq!(compose[setting], other[setting]);
+    }
+    assert!(compose["services.grafana.environment.GF_SECURITY_ADMIN_PASSWORD"][0].starts_with("${CAUSET_TOKEN:?"));
+}
+
 #[cfg(target_os = "linux")]
 #[test]
 fn systemd_accepts_the_unit() {

@@ -1,7 +1,7 @@
 //! Operating a cache: stale reads in a minority, membership changes and hit counters.
 
 use super::team::Team;
-use super::{Server, serve};
+use super::{Server, cluster, serve};
 use crate::kit::{Desk, until};
 
 #[test]
@@ -71,4 +71,21 @@ fn a_server_that_restarts_in_a_minority_does_not_deny_its_keys() {
 
     team.start(2, &[]);
     until("it has applied its log", || client.say("GET key") == "on");
+}
+
+#[test]
+fn the_timing_options_reach_the_log() {
+    let data = Desk::new();
+    let servers = cluster("cache", &data, &["--option=election-timeout=1000ms", "--option=heartbeat=100ms"]);
+    assert_eq!(servers[0].connect().ready().say("SET k v"), "+OK");
+
+    // In simulated time, a slower heartbeat or election changes the run, and the defaults don't.
+    let history = |name: &str, options: &str| {
+        data.run(&format!("simulate cache --seed 1 --faults none --ops 50 --out {name} {options}")).exits(0);
+        data.read(format!("{name}/history.jsonl"))
+    };
+    let plain = history("plain", "");
+    assert!(plain == history("same", "--option heartbeat=50ms --option election-timeout=150ms"));
+    assert!(plain != history("heartbeat", "--option heartbeat=70ms"));
+    assert!(plain != history("election", "--option election-timeout=400ms"));
 }

@@ -39,6 +39,7 @@ fn servers(home: &Path, collector: &str) -> Result<Vec<Server>, String> {
     let [n1, n2, n3] = free.map(|port| port.local_addr().unwrap().to_string());
     let addresses = [
         (":6379", ":0"),
+        (":9101", ":0"),
         ("n1:7000", &*n1),
         ("n2:7000", &*n2),
         ("n3:7000", &*n3),
