@@ -18,14 +18,14 @@ type TestingT interface {
 }
 
 // AssertHolds ends the test with the error of [Recorder.Check], if there is one. It logs the warnings of a history
-// that holds.
+// that holds. Under `causet gate --run`, a failure reaches the reports of the gate too.
 func (r *Recorder) AssertHolds(t TestingT, flags ...string) {
 	t.Helper()
 	test := "test"
 	if named, ok := t.(interface{ Name() string }); ok {
 		test = named.Name()
 	}
-	warnings, err := r.check(test, flags)
+	warnings, err := r.check(test, true, flags)
 	if err != nil {
 		t.Fatalf("%v", err)
 	} else if log, ok := t.(interface{ Logf(string, ...any) }); ok && warnings != "" {
@@ -42,12 +42,13 @@ func (r *Recorder) AssertHolds(t TestingT, flags ...string) {
 // with the counterexample or the model's traceback, and names the file of the history, which is kept. The warnings of a
 // history that holds go to standard error.
 func (r *Recorder) Check(flags ...string) error {
-	warnings, err := r.check("test", flags)
+	warnings, err := r.check("test", false, flags)
 	fmt.Fprint(os.Stderr, warnings)
 	return err
 }
 
-func (r *Recorder) check(test string, flags []string) (warnings string, err error) {
+// check tells the gate of a failure only if that ends the test; otherwise the caller may expect it.
+func (r *Recorder) check(test string, failureEndsTest bool, flags []string) (warnings string, err error) {
 	folder, err := os.MkdirTemp("", "causet-")
 	if err != nil {
 		return "", err
@@ -67,26 +68,33 @@ func (r *Recorder) check(test string, flags []string) (warnings string, err erro
 	if objection != nil {
 		err = objection
 	}
+	if err == nil || failureEndsTest {
+		tellGate(test, report, err == nil)
+	}
 	if err != nil {
 		return "", fmt.Errorf("%w; the history is in %s\n%s", err, history, text)
 	}
-	tellGate(test, report)
 	os.RemoveAll(folder)
 	return warnings, nil
 }
 
-// tellGate leaves the results of a passed check for `causet gate --run`. If that fails, the gate says that it saw no history.
-func tellGate(test, report string) {
+// tellGate leaves the results of a check for `causet gate --run`. If that fails, the gate says that it saw no history.
+func tellGate(test, report string, hasPassed bool) {
 	directory := os.Getenv("CAUSET_RECORDER_ASSERTIONS")
 	if directory == "" {
 		return
 	}
 	assertion := struct {
 		Test    string          `json:"test"`
-		Results json.RawMessage `json:"results"`
+		Results json.RawMessage `json:"results,omitempty"`
+		Failed  json.RawMessage `json:"failed,omitempty"`
+		Remarks json.RawMessage `json:"remarks,omitempty"`
 	}{Test: test}
 	if text, err := os.ReadFile(report); err != nil || json.Unmarshal(text, &assertion) != nil {
 		return
+	}
+	if !hasPassed {
+		assertion.Results, assertion.Failed = nil, assertion.Results
 	}
 	if file, err := os.CreateTemp(directory, ""); err == nil {
 		json.NewEncoder(file).Encode(assertion)

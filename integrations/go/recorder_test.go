@@ -2,6 +2,7 @@ package causet
 
 import (
 	"bytes"
+	"causet/internal/command"
 	"context"
 	"encoding/json"
 	"fmt"
@@ -240,6 +241,47 @@ func TestAHistoryThatHoldsShowsItsWarnings(t *testing.T) {
 	recorder.AssertHolds(seen, "--model", "set", "--property", "durable")
 	if seen.failures != "" || !strings.Contains(seen.notes, "warning: no read was called after 1 of") {
 		t.Errorf("%+v", seen)
+	}
+}
+
+func TestAQueueWarnsIfItIsNotInOrder(t *testing.T) {
+	for taken, warns := range map[[2]int]bool{{1, 2}: false, {2, 1}: true} {
+		recorder, seen := NewRecorder(), new(log)
+		ann := recorder.Client("ann")
+		ann.Invoke("enqueue", nil, 1).OK(nil)
+		ann.Invoke("enqueue", nil, 2).OK(nil)
+		ann.Invoke("dequeue", nil, nil).OK(taken[0])
+		ann.Invoke("dequeue", nil, nil).OK(taken[1])
+		recorder.AssertHolds(seen, "--model", "queue")
+		if seen.failures != "" || strings.Contains(seen.notes, "fifo-queue") != warns {
+			t.Errorf("%v: %+v", taken, seen)
+		}
+	}
+}
+
+func TestAFailedAssertionReachesTheGate(t *testing.T) {
+	if os.Getenv("CAUSET_TEST_IS_GATED") != "" {
+		recorder := NewRecorder()
+		ann := recorder.Client("ann")
+		ann.Invoke("put", "x", 1).OK(nil)
+		ann.Invoke("put", "x", 2).OK(nil)
+		ann.Invoke("get", "x", nil).OK(1)
+		recorder.AssertHolds(t)
+		return
+	}
+
+	t.Setenv("TMPDIR", t.TempDir())
+	t.Setenv("CAUSET_TEST_IS_GATED", "1")
+	self, err := os.Executable()
+	if err != nil {
+		t.Fatal(err)
+	}
+	gate := exec.Command(command.Name(), "gate", "--run", "--report=junit=junit.xml", "--", self, "-test.run="+t.Name())
+	gate.Dir = t.TempDir()
+	output, _ := gate.CombinedOutput()
+	junit, _ := os.ReadFile(filepath.Join(gate.Dir, "junit.xml"))
+	if !bytes.Contains(junit, []byte(t.Name())) || !bytes.Contains(junit, []byte("stale read of")) {
+		t.Errorf("%s\n%s", output, junit)
 	}
 }
 

@@ -133,6 +133,63 @@ fn an_assertion_of_a_recorder_counts_as_a_history() {
     gate_script(folder, &[], "head -c 50 assertion > \"$CAUSET_RECORDER_ASSERTIONS/half\"").exits(4);
 }
 
+/// A script that leaves the check of a history as a failed assertion of `test_reads`.
+fn fails_assertion(folder: &Desk, history: &str) -> &'static str {
+    let report = folder.run(&format!("check {history} --no-config --report json")).json();
+    folder.write("assertion", json!({"test": "test_reads", "failed": report["results"]}).to_string());
+    "cp assertion \"$CAUSET_RECORDER_ASSERTIONS\""
+}
+
+#[test]
+fn a_failed_assertion_is_reported_with_its_counterexample_and_its_test() {
+    let folder = &project();
+    let script = format!("{}; exit 1", fails_assertion(folder, "stale"));
+    for format in ["text", "markdown", "junit", "sarif"] {
+        let text = gate_script(folder, &["--report", format], &script).exits(1).omits("wrote no history").text;
+        let text = text.replace("&quot;", "\"").replace('\\', "");
+        assert!(text.contains(STALE_READ) && text.contains("test_reads"), "{text}");
+    }
+
+    // The test has failed, whatever the configuration accepts.
+    folder.run("init").exits(0);
+    let suppression = "\n[[suppress]]\nrule = 'linearizable'\nreason = 'known'\n";
+    folder.write("causet.toml", folder.read("causet.toml") + suppression);
+    gate_script(folder, &[], &script).exits(1).says_all(&["✗ violated test_reads", STALE_READ]);
+
+    let script = format!("{}; exit 1", fails_assertion(folder, "unread"));
+    gate_script(folder, &[], &script).exits(1).says("test_reads").omits("holds    test_reads");
+}
+
+#[test]
+fn a_failed_assertion_of_a_command_that_succeeds_is_only_named() {
+    let folder = &project();
+    let script = fails_assertion(folder, "stale");
+    gate_script(folder, &[], script).exits(4);
+    gate_script(folder, &[], &format!("{script}; {}", records("fresh")))
+        .exits(0)
+        .says("1 test with a failed assertion that did not fail the command (test_reads)");
+}
+
+#[test]
+fn the_last_line_of_a_pass_names_the_fresh_histories_that_were_not_checked() {
+    for (script, omission) in [
+        ("cp stale histories/.kv.jsonl", "1 hidden history file not checked (histories/.kv.jsonl)"),
+        ("mkdir histories/.run; cp stale histories/.run/.kv", "1 hidden history file not checked (histories/.run/.kv)"),
+        ("printf 'who,what\\nann,put\\n' > histories/kv.csv", "not checked (histories/kv.csv)"),
+        ("cp fresh histories/ann; sed s/ann/bob/ fresh > histories/bob", "one process each not checked together"),
+    ] {
+        for other in ["./send good", &records("fresh")] {
+            let ran = gate_script(&project(), &[], &format!("mkdir histories; {script}; {other}")).exits(0);
+            let verdict = ran.text.lines().rfind(|line| line.starts_with('✓')).unwrap();
+            assert!(verdict.contains(omission), "{}", ran.text);
+        }
+    }
+
+    let folder = &project();
+    folder.copy(folder.join("stale"), "histories/.old.jsonl");
+    gate_script(folder, &[], "touch histories/.gitkeep; ./send good").exits(0).omits("hidden history");
+}
+
 #[test]
 fn a_check_needs_one_history_with_a_result() {
     let folder = &project();

@@ -20,6 +20,13 @@ const LEGAL_RESULTS: &str = "; it could have returned ";
 /// The kinds of steps that only say what an argument presupposes.
 const PREMISES: [&str; 4] = ["weaker-level", "initial-value", "assumption", "clocks"];
 
+/// The kinds of the steps that mark an anomaly to which a release gave another name, with that name.
+const FORMER_NAMES: [(&str, AnomalyName<'static>); 3] = [
+    (Conclusion::FORMERLY_UNNAMED, AnomalyName::NoValidOrder),
+    ("formerly-stale-read", AnomalyName::StaleRead),
+    ("formerly-lost-write", AnomalyName::LostWrite),
+];
+
 /// A step of an argument, whichever type holds it.
 #[derive(Clone, Copy, Debug)]
 #[doc(hidden)]
@@ -87,7 +94,22 @@ impl Conclusion {
 
     /// Whether steps of this kind are only for programs, and not shown.
     pub fn is_mark(kind: &str) -> bool {
-        Self::is_part(kind) || kind == Self::FORMERLY_UNNAMED
+        Self::is_part(kind) || Self::former_id(kind).is_some()
+    }
+
+    /// The id that an earlier release gave the anomaly, if steps of this kind mark that.
+    pub fn former_id(kind: &str) -> Option<&'static str> {
+        FORMER_NAMES.iter().find(|(mark, _)| *mark == kind).map(|(_, name)| name.id())
+    }
+
+    /// The step that marks an earlier name of this anomaly.
+    pub(crate) fn formerly(&self, name: AnomalyName<'_>) -> Option<Because> {
+        let (kind, _) = FORMER_NAMES.into_iter().find(|(_, former)| former.id() == name.id())?;
+        let text = match name {
+            AnomalyName::NoValidOrder => format!("a baseline or suppression for {} accepts this too", name.id()),
+            _ => format!("a baseline or suppression for {} accepts this too, unless it is behind one", name.id()),
+        };
+        Some(Because { kind, from: self.operation, to: None, text })
     }
 
     /// The conclusion of some steps; `None` if these are only premises.

@@ -1,9 +1,11 @@
 //! What a verdict does not say: that the history tested nothing, or that something in it was not judged.
 
-use super::{Prepared, spelling};
+use super::{Prepared, Query, prepare, spelling};
+use crate::budget::Shrink;
 use crate::explain::words;
 use crate::history::{Action, OPEN, Operation, Status, Value};
 use crate::properties::{self, Subject, TimeUse, invariants};
+use crate::verdict::Verdict;
 use crate::vocabulary::is_unset;
 use CaveatCause::*;
 
@@ -29,6 +31,22 @@ pub enum CaveatCause {
     MissingCommands,
     Retries,
     UncheckedLevel,
+    UncheckedOrder,
+    UnmergedClients,
+}
+
+/// Jepsen's name for `unordered-queue`. Others take it for a FIFO queue.
+const JEPSEN_QUEUE: &str = "queue";
+
+/// The most steps that a search for the order of a queue may take, since it only decides on a warning.
+const MAX_ORDER_STEPS: u64 = 1_000_000;
+
+impl Caveat {
+    /// What a model does not check although this name of it suggests so.
+    pub fn of_model_name(name: Option<&str>) -> Option<Self> {
+        let text = "the order is not checked: `queue` means `unordered-queue`, not `fifo-queue`";
+        (name == Some(JEPSEN_QUEUE)).then(|| UncheckedOrder.says(text))
+    }
 }
 
 impl CaveatCause {
@@ -87,7 +105,27 @@ impl Prepared<'_> {
         warnings.extend(invariants::tolerated(&subject, property.id).into_iter().map(|it| ToleratedAnomaly.says(it)));
         warnings.extend(invariants::unchecked(history, property.id).map(|text| UncheckedOperations.says(text)));
         warnings.extend(self.unchecked_misses(property).map(|text| MissingCommands.says(text)));
+        warnings.extend(self.wrong_order(property.id));
         warnings
+    }
+
+    /// Warns if the user has asked for a `queue`, and a FIFO queue could not have had this history.
+    fn wrong_order(&self, property: &str) -> Option<Caveat> {
+        Caveat::of_model_name(self.query.model)?;
+
+        let query = Query {
+            model: Some("fifo-queue"),
+            shrink: Shrink::Off,
+            fail_fast: true,
+            budget: self.query.budget.at_most(MAX_ORDER_STEPS),
+            ..self.query.clone()
+        };
+        // Properties such as `durable` say nothing about the order, whichever the model is.
+        let property = if property == "sequential" { property } else { "linearizable" };
+        let outcome = prepare(self.history, &query).ok()?.check(property).ok()?;
+
+        let text = "the history is not in FIFO order, which `queue` allows; the model `fifo-queue` checks the order";
+        matches!(outcome.verdict, Verdict::Violated(_)).then(|| UncheckedOrder.says(text))
     }
 
     /// The [assumptions](Self::assumptions) with their causes.
@@ -101,7 +139,8 @@ impl Prepared<'_> {
         });
         let stored =
             StoredResults.says("a write stored the value that it returned, not the one that it was called with");
-        starts.chain(refused).chain(self.recorded.readings.stores_results.then_some(stored)).collect()
+        let order = Caveat::of_model_name(self.query.model);
+        starts.chain(refused).chain(self.recorded.readings.stores_results.then_some(stored)).chain(order).collect()
     }
 
     /// For each function, the first operation whose `input` the model does not look at, and the first whose `output` has fields

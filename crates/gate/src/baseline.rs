@@ -98,10 +98,15 @@ impl KnownIssues {
     }
 }
 
-/// An anomaly keeps the id that an earlier release has stored for it.
+/// An anomaly keeps the id that an earlier release has stored for it, unless the current one is stored too.
 fn ids_of<'a>(anomalies: &'a BTreeSet<AnomalyIds>, issue: &Issue, stored: &BTreeSet<&str>) -> BTreeSet<&'a str> {
     let is_stored = |id: &&str| stored.contains(&*format!("{}/{id}", issue.fingerprint));
-    anomalies.iter().map(|anomaly| anomaly.former.filter(is_stored).unwrap_or(&anomaly.current)).collect()
+    let mut ids = BTreeSet::new();
+    for anomaly in anomalies {
+        let current = anomaly.current.as_str();
+        ids.insert([current].into_iter().chain(anomaly.former).find(is_stored).unwrap_or(current));
+    }
+    ids
 }
 
 /// The fingerprint that the problem of an entry has in reports.

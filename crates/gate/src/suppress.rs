@@ -131,6 +131,13 @@ impl Suppression {
         self.anomaly.is_some()
     }
 
+    /// A suppression of wrong reads keeps accepting the lost updates that had their id, which its author may not want.
+    fn lost_update_warning<'a>(&self, mut accepted: impl Iterator<Item = &'a AnomalyIds>) -> Option<String> {
+        let id = self.anomaly.as_deref().filter(|id| *id != AnomalyName::NoValidOrder.id())?;
+        let renamed = accepted.find(|ids| ids.former == Some(id))?;
+        Some(format!("the suppression of `{id}` also accepts a `{}`, which had that id up to 0.1.7", renamed.current))
+    }
+
     /// In a search `*` matches any text, so users expect that here too.
     fn has_single_star(&self) -> bool {
         let globs = [&self.operation, &self.input].into_iter().flatten();
@@ -210,6 +217,10 @@ pub fn apply(suppressions: &[Suppression], path: &str, today: Date, report: &mut
         if let Some(message) = message {
             gate.warnings.push(Warning { place: format!("{path}, {}", suppression.position), message });
             continue;
+        }
+        let accepted = matches.iter().filter_map(|key| anomalies.get(key)).flatten();
+        if let Some(message) = suppression.lost_update_warning(accepted) {
+            gate.warnings.push(Warning { place: format!("{path}, {}", suppression.position), message });
         }
         for key in matches {
             // A violation with several anomalies needs a suppression for each.

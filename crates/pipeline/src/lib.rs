@@ -51,6 +51,8 @@ pub use context::shell::{input_again, quoted};
 pub use context::{Context, Done, Limits, Progress};
 
 pub use gate::baseline::BaselineUpdate;
+#[doc(hidden)]
+pub use gate::command::AssertedHistories;
 pub use gate::plan::{PlannedExpectation, key_mode};
 pub use gate::{plan, presence};
 

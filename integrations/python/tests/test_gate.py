@@ -1,11 +1,14 @@
 """`causet init` and `causet gate --run -- pytest` in a project that has histories and no spans."""
 
+import json
 import os
 import subprocess
 import sys
 from pathlib import Path
 
 import pytest
+
+import causet
 
 RECORD = """
 import causet
@@ -33,3 +36,44 @@ def test_two_commands_gate_a_store(tmp_path: Path, ending: str, result: int, exi
     done = subprocess.run(command, cwd=tmp_path, capture_output=True, encoding="utf-8")
     assert done.returncode == exit_code, done.stdout + done.stderr
     assert ('stale read of "x"' in done.stdout) == (exit_code == 1)
+
+
+def gate(folder: Path, tests: str) -> subprocess.CompletedProcess[str]:
+    """Runs the tests behind a shell, and with their output discarded."""
+    (folder / "test_store.py").write_text(tests, encoding="utf-8")
+    reports = [f"--report={name}={name}" for name in ("text", "junit", "sarif")]
+    shell = ["bash", "-c", '"$0" -m pytest > /dev/null', sys.executable]
+    command = [causet.executable(), "gate", "--run", *reports, "--", *shell]
+    return subprocess.run(command, cwd=folder, capture_output=True, encoding="utf-8")
+
+
+def test_a_failed_assertion_reaches_the_reports_of_the_gate(tmp_path: Path) -> None:
+    assert gate(tmp_path, RECORD.format(result=1, ending="assert_holds()")).returncode == 1
+
+    sarif = json.loads((tmp_path / "sarif").read_text(encoding="utf-8"))
+    alert = next(result for result in sarif["runs"][0]["results"] if result["ruleId"] == "linearizable")
+    for text in [*((tmp_path / name).read_text(encoding="utf-8") for name in ("text", "junit")), json.dumps(alert)]:
+        assert "test_store.py::test_reads" in text
+        assert "stale read of" in text
+        assert "put 2" in text
+
+
+EXPECTS_A_FAILURE = """
+import pytest
+
+def test_that_expects_it():
+    with pytest.raises(AssertionError):
+        record()
+
+def test_other():
+    assert False
+"""
+
+
+def test_an_expected_failure_is_not_blamed_for_another_test(tmp_path: Path) -> None:
+    record = RECORD.format(result=1, ending="assert_holds()").replace("test_reads", "record")
+    assert gate(tmp_path, record + EXPECTS_A_FAILURE).returncode == 1
+
+    text = (tmp_path / "text").read_text(encoding="utf-8")
+    assert "the command failed" in text
+    assert "stale read" not in text

@@ -7,6 +7,7 @@ import json
 import os
 import threading
 import time
+import warnings
 from collections.abc import Callable
 from concurrent.futures import ThreadPoolExecutor
 from dataclasses import dataclass
@@ -254,3 +255,20 @@ def test_only_a_verdict_on_something_passes() -> None:
     with pytest.raises(AssertionError, match="got unknown"):
         recorder.assert_holds(model="kv")
     recorder.assert_holds(model="kv", model_options={"initial": "nobody wrote this"})
+
+
+@pytest.mark.parametrize(("taken", "warns"), [((1, 2), False), ((2, 1), True)])
+def test_a_queue_warns_if_it_is_not_in_order(taken: tuple[int, int], warns: bool) -> None:
+    recorder = causet.Recorder()
+    ann = recorder.client("ann")
+    for value in (1, 2):
+        with ann.call("enqueue", input=value) as call:
+            call.ok()
+    for value in taken:
+        with ann.call("dequeue") as call:
+            call.ok(value)
+
+    with warnings.catch_warnings(record=True) as seen:
+        warnings.simplefilter("always")
+        recorder.assert_holds(model="queue")
+    assert ["fifo-queue" in str(warning.message) for warning in seen] == [True] * warns

@@ -36,7 +36,7 @@ use crate::models::{AnyModel, Options, UnorderedQueue};
 use crate::order::Sort;
 use crate::properties::linearizability::{TIED_KEYS, refusal};
 use crate::properties::{PropertyEntry, TimeUse};
-use crate::verdict::{Because, Counterexample};
+use crate::verdict::Counterexample;
 use legal::LegalResults;
 use std::cell::Cell;
 use std::cmp::Reverse;
@@ -105,8 +105,9 @@ impl Prepared<'_> {
         let is_final = is_final(self.history, example.because[position].kind, has_name);
         let defined = if is_final { None } else { object.occurrence(self.entry.family) };
         let newly_named = if defined.is_some() || has_name { None } else { self.entangled(&object) };
-        let was_unnamed = newly_named.is_some();
-        let mut defined = defined.or(newly_named);
+        let renamed = newly_named.or_else(|| object.as_lost_update(defined.as_ref()?));
+        let former_mark = renamed.as_ref().map(|renamed| renamed.formerly(defined.as_ref().unwrap_or(&stated).name()));
+        let mut defined = renamed.or(defined);
 
         let culprit = defined.as_ref().or(has_name.then_some(&stated)).map(|conclusion| conclusion.operation);
         let legal = self.legal_results(&object, culprit).filter(LegalResults::are_several);
@@ -130,15 +131,7 @@ impl Prepared<'_> {
 
         if is_defined {
             example.because.retain(|step| step.kind != "anomaly" && !Conclusion::is_part(step.kind));
-            if was_unnamed {
-                let text = "a baseline or suppression for no-valid-order accepts this too".to_owned();
-                example.because.push(Because {
-                    kind: Conclusion::FORMERLY_UNNAMED,
-                    from: conclusion.operation,
-                    to: None,
-                    text,
-                });
-            }
+            example.because.extend(former_mark.flatten());
             example.because.extend(conclusion.steps());
         } else {
             example.because[position].text += &conclusion.legal_results();
@@ -184,6 +177,14 @@ impl Violated<'_> {
             _ => return None,
         };
         self.first_to_meet(definition)
+    }
+
+    /// A conditional write reads too. If it missed another one that replaced the same value, that is more than a wrong read.
+    fn as_lost_update(&self, found: &Conclusion) -> Option<Conclusion> {
+        match found.name() {
+            AnomalyName::StaleRead | AnomalyName::LostWrite => updates::lost_update(self, found.operation),
+            _ => None,
+        }
     }
 
     fn first_to_meet(&self, definition: impl Fn(&Self, u32) -> Option<Conclusion>) -> Option<Conclusion> {

@@ -268,7 +268,6 @@ impl<'a> Past<'a> {
         let sentence = self.object.missed(self.claim(), event.index, read);
         let lost = self.lost_write(event);
         let sentence = match lost {
-            None if super::updates::lost_update(self.object, read).is_some() => sentence.say(" (lost update)"),
             None => sentence,
             Some(write) if write == event.index => sentence.say(", and no later read saw it"),
             Some(write) => sentence.cite(write, format!(", and no later read saw {}", self.object.words(write))),

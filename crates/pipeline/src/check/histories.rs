@@ -146,7 +146,8 @@ impl CheckRequest {
             context.at("checking", progress);
             let mut report = request.judge(&data, context);
             for (input, history) in data.histories.iter().filter(|_| data.merged.is_none()) {
-                report.remark(&data.inputs[*input].path, RemarkKind::Warning, clients.warning(history));
+                let warning = Vec::from_iter(clients.warning(history));
+                report.add_caveats(&data.inputs[*input].path, RemarkKind::Warning, warning);
             }
             done(report);
             if at + 1 == places.len() {

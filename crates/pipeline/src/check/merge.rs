@@ -4,6 +4,7 @@
 use crate::Data;
 use causet_checkers::history::{Complete, Completion, History, HistoryBuilder, OPEN, Status};
 use causet_checkers::order::Sort;
+use causet_checkers::{Caveat, CaveatCause};
 use causet_formats::UNNAMED_PROCESS;
 use causet_report::outcome::{InputAccount, RemarkKind};
 use causet_traces::store::ReadPosition;
@@ -161,15 +162,16 @@ pub(crate) struct SingleClients {
 }
 
 impl SingleClients {
-    pub(crate) fn warning(&mut self, history: &History) -> Option<String> {
+    pub(crate) fn warning(&mut self, history: &History) -> Option<Caveat> {
         let name = history.processes().iter().next().filter(|_| history.processes().len() == 1 && !self.is_found)?;
         let period = period(history)?;
         let before = self.period.replace(period);
         let is_other = self.names.insert(name.to_owned());
         self.is_found =
             before.is_some_and(|before| is_other || before != period && before.0 < period.1 && period.0 < before.1);
-        self.is_found.then(|| {
-            "this and another history have one process each; if they are of one run, --merge (`merge = true` in a [[check]]) checks them together".to_owned()
-        })
+
+        let text = "this and another history have one process each; if they are of one run, \
+            --merge (`merge = true` in a [[check]]) checks them together";
+        self.is_found.then(|| Caveat { cause: CaveatCause::UnmergedClients, text: text.to_owned() })
     }
 }

@@ -8,7 +8,7 @@ use super::why::Checked;
 use crate::Context;
 use causet_checkers::history::{Declaration, History};
 use causet_checkers::properties::{self, implies};
-use causet_checkers::{Caveat, CaveatCause, PromisedHistory};
+use causet_checkers::{Caveat, CaveatCause, PromisedHistory, models};
 use causet_harness::runner::RunManifest;
 use causet_report::outcome::{Answer, CheckResult, Circumstances, Remark, RemarkKind, Report, Unknown};
 use causet_report::units::counted;
@@ -35,7 +35,9 @@ impl CheckOptions {
         for check in promised.checks() {
             let part = promised.part(check);
             if !part.is_empty() {
-                let model = check.model.map(str::to_owned).or_else(|| self.model.clone());
+                // The user's name of a model is kept, since there may be something to say about it.
+                let given = self.model.clone().filter(|name| check.model.is_none() || models::find(name).is_some());
+                let model = given.or_else(|| check.model.map(str::to_owned));
                 let options = Self { model, properties: vec![check.property.to_owned()], ..self.clone() };
                 let mut own = Report::default();
                 options.each_property(&part, &Source { is_part: true, ..source.clone() }, context, &mut own);

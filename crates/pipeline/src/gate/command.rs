@@ -1,7 +1,7 @@
 //! What the gate learns by running the tests itself.
 
 use causet_formats::input::InputPlace;
-use causet_report::outcome::CheckResult;
+use causet_report::outcome::{CheckResult, Remark};
 use std::collections::BTreeSet;
 use std::path::PathBuf;
 
@@ -13,8 +13,24 @@ pub struct CommandHistories {
     pub leftovers: BTreeSet<PathBuf>,
     /// Files that count as absent, because no configuration says that they are inputs.
     pub other_files: BTreeSet<PathBuf>,
-    /// The results for histories that the tests have checked themselves.
-    pub asserted: Vec<CheckResult>,
+    /// What the tests have checked themselves.
+    pub asserted: AssertedHistories,
+}
+
+/// The results of the assertions of recorders. Each has its test as its input.
+#[derive(Default)]
+#[doc(hidden)]
+pub struct AssertedHistories {
+    pub passed: Vec<CheckResult>,
+    /// These have failed the command, so no baseline and no suppression can accept them.
+    pub failed: Vec<CheckResult>,
+    pub remarks: Vec<Remark>,
+}
+
+impl AssertedHistories {
+    pub fn is_empty(&self) -> bool {
+        self.passed.is_empty() && self.failed.is_empty()
+    }
 }
 
 impl CommandHistories {

@@ -4,7 +4,7 @@
 //! so that one evaluation serves memory and partitions.
 
 pub(super) mod baseline;
-mod command;
+pub(super) mod command;
 mod earlier_names;
 mod observations;
 pub mod plan;
@@ -64,7 +64,8 @@ fn gate(plan: &Plan, inputs: &Inputs, spill: (Scale, &Path), context: &Context) 
     let config = plan.loaded.path.display().to_string();
     let mut report = Report { fail_on: plan.fail_on, ..Report::new("gate") };
     report.gate = Some(Gate { config, ..Gate::default() });
-    report.results.clone_from(&plan.command.asserted);
+    report.results.clone_from(&plan.command.asserted.passed);
+    report.remarks.clone_from(&plan.command.asserted.remarks);
     let inputs = &Inputs { ignore: plan.ignore.and(&inputs.ignore), ..inputs.clone() };
     let context = &context.clone().configured(&plan.loaded);
     let mut run =
@@ -84,6 +85,7 @@ fn gate(plan: &Plan, inputs: &Inputs, spill: (Scale, &Path), context: &Context) 
     if context.stopped().is_none() {
         faults::note(&mut report, context);
     }
+    report.results.extend_from_slice(&plan.command.asserted.failed);
     report
 }
 

@@ -22,7 +22,8 @@ pub(super) struct Presence {
 }
 
 /// Whether there is something to read, or to complain about.
-pub(super) fn exists(place: &InputPlace) -> bool {
+#[doc(hidden)]
+pub fn exists(place: &InputPlace) -> bool {
     match place {
         InputPlace::File { path, .. } => path.exists() || path.is_symlink() || place.backend().is_some(),
         InputPlace::Stdin | InputPlace::Memory { .. } | InputPlace::Ignored { .. } => true,

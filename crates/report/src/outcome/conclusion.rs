@@ -19,6 +19,13 @@ impl AnomalyIds {
     pub fn include(&self, id: &str) -> bool {
         self.current == id || self.former == Some(id)
     }
+
+    /// Whether this is a lost update that a release did not report, because an earlier anomaly of its key had the same id.
+    fn was_hidden_by(&self, earlier: &Self) -> bool {
+        self.current == AnomalyName::LostUpdate.id()
+            && earlier.current != self.current
+            && self.former.is_some_and(|former| earlier.include(former))
+    }
 }
 
 impl Violation {
@@ -36,8 +43,8 @@ impl Violation {
 
     #[doc(hidden)]
     pub fn anomaly(&self) -> AnomalyIds {
-        let was_unnamed = self.because.iter().any(|step| step.kind == explain::Conclusion::FORMERLY_UNNAMED);
-        AnomalyIds { current: self.conclusion().anomaly, former: was_unnamed.then_some(AnomalyName::NoValidOrder.id()) }
+        let former = self.because.iter().find_map(|step| explain::Conclusion::former_id(&step.kind));
+        AnomalyIds { current: self.conclusion().anomaly, former }
     }
 
     /// The steps to show below the conclusion, each with the number of cases that it is nested in. Context is marked at its operation.
@@ -136,7 +143,13 @@ impl Report {
     pub fn anomalies(&self) -> BTreeMap<String, BTreeSet<AnomalyIds>> {
         let mut anomalies: BTreeMap<String, BTreeSet<AnomalyIds>> = BTreeMap::new();
         for example in self.results.iter().flat_map(|result| &result.counterexamples) {
-            anomalies.entry(example.fingerprint.clone()).or_default().insert(example.anomaly());
+            let earlier = anomalies.entry(example.fingerprint.clone()).or_default();
+            let mut ids = example.anomaly();
+            // What accepts the former id was written for the anomaly that the user saw.
+            if earlier.iter().any(|earlier| ids.was_hidden_by(earlier)) && !earlier.contains(&ids) {
+                ids.former = None;
+            }
+            earlier.insert(ids);
         }
         anomalies
     }

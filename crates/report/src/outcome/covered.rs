@@ -6,7 +6,7 @@
 use super::OmissionEffect::{self, Accepted, Empty, Named};
 use super::{
     Answer, CheckResult, Completeness, Coverage, EMPTY_FOLDER, EMPTY_RUN, Expectation, ExpectationKind, Finding,
-    InputAccount, InputState, Judge, LabReport, RemarkKind, Report, Unknown,
+    InputAccount, InputState, Judge, LabReport, Remark, RemarkKind, Report, Unknown,
 };
 use crate::units::counted;
 use std::collections::{BTreeMap, BTreeSet};
@@ -85,8 +85,9 @@ impl Report {
         coverage.name(decided.iter().map(|result| result.undecided).sum(), "key", "undecided");
         coverage.name(levels.count() as u64, "level", "undecided");
         coverage.name(histories.values().map(|result| result.pending).sum(), "operation", "pending");
-        for remark in self.remarks.iter().filter(|it| it.is_about_unseen_commands() || it.is_about_unchecked_levels()) {
-            coverage.note(remark.text.clone(), Named);
+        let mut named = BTreeSet::new();
+        for omission in self.remarks.iter().filter_map(Remark::omission).filter(|omission| named.insert(*omission)) {
+            coverage.note(omission, Named);
         }
         if let Some(untested) = self.untested_histories() {
             coverage.note(untested, Named);

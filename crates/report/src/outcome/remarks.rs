@@ -66,6 +66,8 @@ enum CauseId {
     MissingCommands,
     Retries,
     UncheckedLevel,
+    UncheckedOrder,
+    UnmergedClients,
 }
 
 impl Remark {
@@ -75,9 +77,15 @@ impl Remark {
         matches!(self.cause, Some(RemarkCause(CaveatCause::MissingCommands | CaveatCause::Retries)))
     }
 
-    /// Whether the last line repeats it, since it counts operations that no check has judged.
-    pub(super) fn is_about_unchecked_levels(&self) -> bool {
-        self.cause == Some(RemarkCause(CaveatCause::UncheckedLevel))
+    /// What the last line says of it, if it is about something that no check has judged.
+    pub(super) fn omission(&self) -> Option<&str> {
+        match self.cause?.0 {
+            CaveatCause::UncheckedLevel => Some(&self.text),
+            CaveatCause::UncheckedOrder => Some("order not checked (`fifo-queue` checks it)"),
+            CaveatCause::UnmergedClients => Some("histories of one process each not checked together"),
+            _ if self.is_about_unseen_commands() => Some(&self.text),
+            _ => None,
+        }
     }
 
     #[doc(hidden)]

@@ -5,7 +5,6 @@ read concurrent with a write that had returned before it.
 """
 
 import contextlib
-import json
 import os
 import tempfile
 import threading
@@ -16,6 +15,7 @@ from pathlib import Path
 from types import TracebackType
 from typing import NoReturn
 
+from causet import _gate
 from causet._command import StrPath, check
 from causet._report import Report
 from causet._values import RecordingError, encode
@@ -122,8 +122,12 @@ class Recorder:
             path=path,
         )
         self._asserted_ns = last_ns
-        report.assert_holds()
-        _tell_gate(report)
+        try:
+            report.assert_holds()
+        except AssertionError:
+            _gate.tell_failure(report)
+            raise
+        _gate.tell_pass(report)
 
     def _is_asserted(self) -> bool:
         """Whether nothing happened since the last `assert_holds`. The result of a `check` may have been ignored."""
@@ -257,14 +261,3 @@ class Call:
             else:
                 line.outcome = f'"return":{self._recorder._tick()},{outcome}'
             self._client._has_open_call = self._is_open = False
-
-
-def _tell_gate(report: Report) -> None:
-    """Under `causet gate --run`, leaves the results of a passed assertion for the gate."""
-    directory = os.environ.get("CAUSET_RECORDER_ASSERTIONS")
-    if not directory:
-        return
-    test = os.environ.get("PYTEST_CURRENT_TEST", "test").removesuffix(" (call)")
-    # A container may have the variable without the directory. The gate then says that it saw no history.
-    with contextlib.suppress(OSError), tempfile.NamedTemporaryFile("w", dir=directory, delete=False) as file:
-        json.dump({"test": test, "results": report.json["results"]}, file)

@@ -4,6 +4,7 @@ from pathlib import Path
 
 import pytest
 
+from causet import _gate
 from causet._command import CausetError
 from causet._recorder import Recorder
 
@@ -40,3 +41,7 @@ def pytest_runtest_call(item: pytest.Item) -> None:
         recorder.assert_holds(*arguments, **{"path": path, **options})
     except (AssertionError, CausetError) as error:
         raise pytest.fail.Exception(str(error), pytrace=False) from None
+
+
+def pytest_runtest_logreport(report: pytest.TestReport) -> None:
+    _gate.settle_failures(were_expected=not report.failed)

@@ -16,6 +16,7 @@ use crate::pipeline::{CheckOptions, OperationOrder, clocks_within};
 use crate::registry::no_such;
 use crate::report::{last_line, news, news_as_json};
 use crate::units::{ClockDifference, duration, size};
+use causet_checkers::Caveat;
 use causet_checkers::history::Value;
 use causet_checkers::verdict::CauseKind;
 use causet_gate::config::Loaded;
@@ -296,6 +297,9 @@ fn collector(args: &Arguments, global: &Global, loaded: Option<&Loaded>) -> Resu
     });
     let defaults = CollectOptions::default();
     let (mut checks, thresholds) = questions(args, loaded)?;
+    if let Some(caveat) = checks.iter().find_map(|check| Caveat::of_model_name(check.model.as_deref())) {
+        notes::note(&format!("note: {}", caveat.text));
+    }
     if let Some(order) = &args.live.clock_uncertainty {
         if checks.is_empty() {
             return Err("--clock-uncertainty needs --property, or a [[check]] in causet.toml".to_owned());

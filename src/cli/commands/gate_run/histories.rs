@@ -1,23 +1,16 @@
-//! The histories that a command produces: files among the inputs of the checks, and assertions of recorders in its tests.
+//! The histories that a command produces as files among the inputs of the checks.
 //!
 //! A file counts if the command created or rewrote it. A run that skips unchanged files does not report their known
-//! violations as fixed. The Rust recorder does not report its assertions to the gate.
+//! violations as fixed.
 
-use crate::formats::input::InputPlace;
 use crate::pipeline::plan::Plan;
 use crate::pipeline::{Context, Inputs, presence};
-use causet_report::outcome::{Answer, CheckResult, Coverage, Gate, Judge};
-use serde::Deserialize;
+use causet_formats::input::{self, HIDDEN, InputPlace};
+use causet_report::outcome::{Coverage, Gate, Judge};
 use std::collections::{BTreeMap, BTreeSet};
+use std::fs;
 use std::path::{Path, PathBuf};
 use std::time::SystemTime;
-use std::{fs, io};
-
-/// Names the folder in which recorders leave an [`Assertion`] for each history that they have checked.
-pub(super) const ASSERTIONS_VARIABLE: &str = "CAUSET_RECORDER_ASSERTIONS";
-
-/// The name of the check in the results of assertions.
-const ASSERTED: &str = "asserted";
 
 /// Changes whenever a file is written, even with the same content. It is compared with no clock.
 #[derive(PartialEq, Eq)]
@@ -45,46 +38,84 @@ impl FileVersion {
 }
 
 /// The input files of all checks at one moment.
-pub(super) struct HistoryFiles(BTreeMap<PathBuf, Option<FileVersion>>);
+#[derive(Default)]
+pub(super) struct HistoryFiles {
+    inputs: BTreeMap<PathBuf, Option<FileVersion>>,
+    /// The hidden files beside them, which no check reads.
+    hidden: BTreeMap<PathBuf, Option<FileVersion>>,
+}
 
 impl HistoryFiles {
     pub(super) fn now(plan: &Plan, inputs: &Inputs) -> Self {
-        let mut files = BTreeMap::new();
-        for place in presence::existing(&plan.history_paths(), &plan.ignore.and(&inputs.ignore)) {
-            if let InputPlace::File { path, .. } = place {
-                files.insert(path.clone(), FileVersion::of(&path));
+        let ignore = plan.ignore.and(&inputs.ignore);
+        let mut files = Self::default();
+        let mut paths = plan.history_paths();
+        let mut found = &mut files.inputs;
+        let mut hidden_paths = BTreeSet::new();
+
+        // A hidden path is searched if it is named, so each round enters the hidden paths of the one before.
+        while !paths.is_empty() {
+            let (places, _) = input::expand(&std::mem::take(&mut paths), &ignore, &|| true);
+            for place in places.into_iter().filter(presence::exists) {
+                match place {
+                    InputPlace::File { path, .. } => {
+                        found.insert(path.clone(), FileVersion::of(&path));
+                    }
+                    InputPlace::Ignored { path, rule } if rule == HIDDEN => {
+                        // Links can form cycles.
+                        if fs::canonicalize(&path).is_ok_and(|target| hidden_paths.insert(target)) {
+                            paths.push(path.display().to_string());
+                        }
+                    }
+                    _ => {}
+                }
             }
+            found = &mut files.hidden;
         }
-        Self(files)
+        files
+    }
+
+    /// The hidden histories that the command wrote.
+    fn hidden_histories(&self, earlier: &Self, context: &Context) -> Vec<String> {
+        let fresh = self.hidden.iter().filter(|(path, version)| earlier.hidden.get(*path) != Some(version));
+        let unread = fresh.map(|(path, _)| path).filter(|path| !self.inputs.contains_key(*path));
+        unread.filter(|path| presence::may_be_history(path, context)).map(|path| path.display().to_string()).collect()
     }
 
     pub(super) fn is_empty(&self) -> bool {
-        self.0.is_empty()
+        self.inputs.is_empty()
     }
 
     /// Tells the plan which of these files to check, and returns what the verdict has to say about them.
     pub(super) fn select(mut self, earlier: &Self, plan: &mut Plan, has_spans: bool, context: &Context) -> Selection {
+        let hidden = self.hidden_histories(earlier, context);
+
         // Without a configuration, nobody has said that the directory is for histories.
         let is_configured = plan.loaded.path != Path::new(Gate::DEFAULTS);
         if !is_configured {
-            let others = self.0.extract_if(.., |path, version| {
+            let others = self.inputs.extract_if(.., |path, version| {
                 // An empty file that the command wrote may be a history without operations.
                 let is_empty = version.as_ref().is_some_and(|version| version.bytes == 0);
-                if is_empty { earlier.0.get(path) == Some(version) } else { !presence::may_be_history(path, context) }
+                if is_empty {
+                    earlier.inputs.get(path) == Some(version)
+                } else {
+                    !presence::may_be_history(path, context)
+                }
             });
             plan.command.other_files = others.map(|(path, _)| path).collect();
         }
 
-        let unchanged = self.0.iter().filter(|(path, version)| earlier.0.get(*path) == Some(version));
+        let unchanged = self.inputs.iter().filter(|(path, version)| earlier.inputs.get(*path) == Some(version));
         let leftovers: BTreeSet<PathBuf> = unchanged.map(|(path, _)| path.clone()).collect();
-        let has_history = self.0.len() > leftovers.len() || !plan.command.asserted.is_empty();
+        let has_history = self.inputs.len() > leftovers.len() || !plan.command.asserted.is_empty();
 
         let mut coverage = Coverage::given(Judge::Inputs, 0);
         let others = Vec::from_iter(plan.command.other_files.iter().map(|path| path.display().to_string()));
         if !others.is_empty() {
             context.note("if an unrecognized file is a history with custom field names, run `causet init --from FILE`");
         }
-        coverage.list(&others, "file", "not recognized as a history");
+        coverage.list(&others, "file", "not recognized as a history, and not checked");
+        coverage.list(&hidden, "hidden history file", "not checked");
 
         // Beside spans, an earlier step of the job may have recorded the histories on purpose.
         if has_spans && !is_configured {
@@ -106,29 +137,4 @@ pub(super) struct Selection {
     /// Whether the command wrote or asserted one.
     pub has_history: bool,
     pub coverage: Coverage,
-}
-
-/// An assertion that passed. One that fails makes its test fail, unless the test expects that.
-#[derive(Deserialize)]
-struct Assertion {
-    test: String,
-    /// Those of the JSON report of `causet check`, with the model and the properties that the test has chosen.
-    results: Vec<CheckResult>,
-}
-
-/// The results in the folder of assertions, by test. Removes the folder.
-pub(super) fn take_assertions(folder: &Path) -> io::Result<Vec<CheckResult>> {
-    let mut by_test: BTreeMap<String, Vec<CheckResult>> = BTreeMap::new();
-    for file in fs::read_dir(folder)? {
-        // A test that was killed may have left half a file, which then does not count as a history.
-        let Ok(Assertion { test, results }) = serde_json::from_slice(&fs::read(file?.path())?) else { continue };
-        for result in results.into_iter().filter(|result| result.answer == Answer::Holds) {
-            let result =
-                CheckResult { check: ASSERTED.to_owned(), input: test.clone(), known_as: test.clone(), ..result };
-            by_test.entry(test.clone()).or_default().push(result);
-        }
-    }
-
-    fs::remove_dir_all(folder)?;
-    Ok(by_test.into_values().flatten().collect())
 }

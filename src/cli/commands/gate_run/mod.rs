@@ -1,5 +1,6 @@
 //! `causet gate --run`: runs a command, and gates the spans and histories that it produces.
 
+mod assertions;
 mod environment;
 mod folder;
 mod histories;
@@ -109,11 +110,13 @@ impl RunArguments {
             kept::add_loss(&self.out, reason).map_err(|error| format!("{}: {error}", self.out.display()))?;
         }
 
-        plan.command.asserted = histories::take_assertions(&folder.assertions)
+        let assertions = assertions::take(&folder.assertions, recording.failure.is_some())
             .map_err(|error| format!("{}: {error}", folder.assertions.display()))?;
+        plan.command.asserted = assertions.histories;
         let files = HistoryFiles::now(&plan, &inputs);
         let has_files = !files.is_empty();
-        let Selection { has_history, coverage } = files.select(&earlier_files, &mut plan, spans > 0, context);
+        let Selection { has_history, mut coverage } = files.select(&earlier_files, &mut plan, spans > 0, context);
+        coverage.list(&assertions.tolerated, "test", "with a failed assertion that did not fail the command");
 
         plan.use_traces(&self.store());
         let mut report = plan.run(&inputs, context);

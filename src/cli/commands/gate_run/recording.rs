@@ -3,8 +3,8 @@
 //! With `--listen`, or while processes of the command remain, it waits 7 s, because SDKs export every 5 s by default.
 //! It then waits until no span has arrived for 500 ms, and gives up with a warning after 10 s more.
 
+use super::assertions::ASSERTIONS_VARIABLE;
 use super::folder::RunFolder;
-use super::histories::ASSERTIONS_VARIABLE;
 use super::recorder::Recorder;
 use super::{RunArguments, environment};
 use crate::cli::job::{self, POLL_PERIOD, WaitedJob};

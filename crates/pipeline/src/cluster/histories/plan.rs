@@ -16,7 +16,7 @@ use crate::cluster::splits::{Shift, Survey};
 use crate::{CheckOptions, CheckRequest, Context, Data};
 use causet_checkers::history::{History, Operation, Status, Value};
 use causet_checkers::models::{self, ModelEntry};
-use causet_checkers::{Query, prepare, properties};
+use causet_checkers::{Caveat, Query, prepare, properties};
 use causet_formats::UNNAMED_PROCESS;
 use causet_report::outcome::{InputAccount, InputState, RemarkKind, Report};
 use causet_report::units::show_count;
@@ -147,7 +147,7 @@ pub(super) fn plan(
             let has_ties = is_divided && pieces.iter().any(|piece| piece.outline.has_ties);
             planned.push(Planned { plan, sent, has_ties });
         }
-        report.remark(&account.path, RemarkKind::Warning, clients.warning(specimens));
+        report.add_caveats(&account.path, RemarkKind::Warning, Vec::from_iter(clients.warning(specimens)));
     }
     Ok((report, planned))
 }
@@ -224,6 +224,9 @@ impl Whole<'_> {
             }
             return Ok(None);
         };
+        // The partitions only get the id.
+        let caveat = Caveat::of_model_name(options.model.as_deref());
+        report.add_caveats(input, RemarkKind::Assumption, Vec::from_iter(caveat));
         options.model = Some(model.id.to_owned());
         refuse_options(&options)?;
         refuse_ambiguous_false(specimens, model, &options)?;
