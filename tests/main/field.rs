@@ -109,6 +109,11 @@ fn a_name_for_each_span() {
 }
 
 #[test]
+fn paths_and_their_routes() {
+    run("routes");
+}
+
+#[test]
 fn other_spellings() {
     run("spelling");
 }

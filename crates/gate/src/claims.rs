@@ -35,8 +35,9 @@ pub(super) fn gather(call: &Node, subject: &Observed<'_>, names: &Names<'_>) -> 
         ("unbroken", services) => traces.unbroken(services),
         ("service" | "operation", [Node { kind: NodeKind::Text(text), at }]) => {
             // Here an unknown name is a violation, not an error. Each group of traces knows the names of all.
-            let found = if name == "service" { names.service(text, *at) } else { names.operation(text, *at) };
-            Ok(Claim { fault: found.err().map(|(_, message)| message), ..Claim::default() })
+            let error =
+                if name == "service" { names.service(text, *at).err() } else { names.operation(text, *at).err() };
+            Ok(Claim { fault: error.map(|(_, message)| message), ..Claim::default() })
         }
         ("before", [first, second]) => traces.before(first, second),
         ("requires", [first, second]) => traces.requires(first, second),

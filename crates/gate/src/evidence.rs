@@ -62,7 +62,7 @@ impl Evidence {
             max_weight: sampling.max_weight(),
         };
         let mut evidence = Self { facts, leaves: BTreeMap::new() };
-        evidence.gather(expression, subject, &Names::new(store))?;
+        evidence.gather(expression, subject, &Names::new(store, subject.routes))?;
         Ok(evidence)
     }
 

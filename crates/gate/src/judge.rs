@@ -124,7 +124,7 @@ pub fn judge(expectation: &Expression, subject: &Subject<'_>) -> Result<Judged, 
         is_private: &|_| false,
     };
     let Subject { store, graph, missing, .. } = *subject;
-    let traces = Observed { store, family: graph.family(), graph: &graph, missing };
+    let traces = Observed { store, family: graph.family(), graph: &graph, missing, routes: &[] };
     let Evaluation { answer, detail, exemplars, timeline, .. } =
         expectation.judged(&expectation.evidence(&traces)?, results)?;
     Ok(Judged { answer, detail: detail_with_timeline(&detail, &timeline), exemplars })

@@ -33,6 +33,8 @@ pub struct Observed<'a> {
     /// Only claims about order ask for it. To build it takes longer than all else that a gate does.
     pub graph: &'a dyn Deref<Target = CausalGraph>,
     pub missing: Option<&'a [usize]>,
+    /// The routes that the user has listed.
+    pub routes: &'a [String],
 }
 
 impl Observed<'_> {
@@ -90,13 +92,13 @@ pub(super) fn arguments(call: &Node) -> &[Node] {
 pub(super) fn selection(node: &Node, arguments: &[Node], names: &Names<'_>) -> Result<Condition, SyntaxError> {
     Ok(match arguments {
         [] => Condition::All(Vec::new()),
-        [Node { kind: NodeKind::Text(text), at }] => Condition::Named(names.either(text, *at)?),
+        [Node { kind: NodeKind::Text(text), at }] => names.either(text, *at)?,
         [
             Node { kind: NodeKind::Text(service), at: service_at },
             Node { kind: NodeKind::Text(operation), at: operation_at },
         ] => Condition::All(vec![
             Condition::Named(Name::Service(names.service(service, *service_at)?)),
-            Condition::Named(Name::Operation(names.operation(operation, *operation_at)?)),
+            names.operation(operation, *operation_at)?,
         ]),
         [one] => condition(one, names)?,
         _ => return Err((node.at, "expected a service, an operation, both, or a condition".to_owned())),

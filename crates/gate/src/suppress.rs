@@ -9,6 +9,7 @@ use crate::outcome::{
 use crate::registry::suggest;
 use causet_checkers::explain::AnomalyName;
 use causet_checkers::properties;
+use causet_traces::store::repair::RoutedName;
 use globset::{GlobBuilder, GlobMatcher};
 use jiff::civil::Date;
 use std::collections::{BTreeMap, BTreeSet};
@@ -113,7 +114,8 @@ fn is_race(rule: &str) -> bool {
 }
 
 fn fits(glob: &Option<GlobMatcher>, text: &str) -> bool {
-    glob.as_ref().is_none_or(|glob| glob.is_match(text))
+    // In a route, `{slug}` and `[slug]` are not meant as alternatives.
+    glob.as_ref().is_none_or(|glob| glob.is_match(text) || glob.glob().glob() == text)
 }
 
 impl Suppression {
@@ -123,6 +125,12 @@ impl Suppression {
             && fits(&self.service, &span.service)
             && fits(&self.operation, &span.operation)
             && self.input.is_none()
+    }
+
+    /// Whether it is about a concrete path, and not about the whole route.
+    #[doc(hidden)]
+    pub fn singles_out(&self, RoutedName { service, recorded, routed }: RoutedName<'_>) -> bool {
+        fits(&self.service, service) && fits(&self.operation, recorded) && !fits(&self.operation, routed)
     }
 
     /// Whether it accepts only one anomaly.

@@ -154,7 +154,7 @@ fn accept_structure(common: &Common, prunes: bool, global: &Global) -> Result<u8
                 MergedFile { file, conflicts: Conflicts::default() }
             });
 
-            let update = Update { store, family, conflicts, prunes };
+            let update = Update { store, family, routes: plan.loaded.config.spans.routes(), conflicts, prunes };
             match file {
                 StructureFile::ByHandler(snapshot) => update.handlers(snapshot),
                 StructureFile::ByTest(known) => update.tests(known),
@@ -199,6 +199,7 @@ struct Refusal {
 struct Update<'a> {
     store: &'a SpanStore,
     family: &'a Family,
+    routes: &'a [String],
     conflicts: Conflicts,
     prunes: bool,
 }
@@ -215,7 +216,7 @@ impl Update<'_> {
     }
 
     fn handlers(&self, mut snapshot: StructureSnapshot) -> Result<Accepted, Refusal> {
-        let mut run = HandlerRun::default();
+        let mut run = HandlerRun::new(&snapshot, self.routes);
         run.add(self.store, self.family);
         let run = &run.named_as_in(&snapshot);
 

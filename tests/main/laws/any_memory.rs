@@ -289,6 +289,39 @@ fn a_route_that_either_side_declares_applies_to_both() {
 }
 
 #[test]
+fn a_catch_all_route_hides_no_regression_of_an_undeclared_page() {
+    let side = |paths, factor, random: &mut Random| {
+        let page = |number: u64| {
+            let start = number * 1000 * MS;
+            let end = start + random.between(5 * MS, 6 * MS) * factor;
+            Sketch::new(1000 + number, "GET /articles/feed", start, end).of("web", SERVER).line()
+        };
+        let pages: String = (1..=30).map(page).collect();
+        pages + &articles(paths, 1, true, random)
+    };
+    let (desk, mut random) = (Desk::new(), Random::new(8));
+    desk.write("base", side(&["GET /articles/winter"], 1, &mut random));
+    desk.write("head", side(&["GET /articles/spring"], 60, &mut random));
+
+    for scale in [None, Some(any_scale(&mut random))] {
+        let report = AnalyzeWithReference.run(&desk, scale);
+        let operations = BTreeSet::from_iter(report.analysis.findings.iter().map(|finding| &*finding.span.operation));
+        assert_eq!(operations, BTreeSet::from(["GET /articles/feed"]));
+    }
+}
+
+#[test]
+fn a_limit_on_a_route_applies_in_partitions() {
+    let (desk, mut random) = (Desk::new(), Random::new(9));
+    let limit = r#"[[expect]]
+        that = 'latency.max("GET /articles/:slug") < "100ms"'"#;
+    for (factor, expected) in [(1, Answer::Holds), (60, Answer::Violated)] {
+        desk.write("head", articles(&["GET /articles/winter", "GET /articles/1000001"], factor, true, &mut random));
+        assert_eq!(gate(&desk, limit, Some(any_scale(&mut random))).answer(), Some(expected));
+    }
+}
+
+#[test]
 fn a_renamed_parameter_hides_no_regression() {
     let paths = ["GET /articles/winter", "GET /articles/spring"];
     let (desk, mut random) = (Desk::new(), Random::new(5));

@@ -4,6 +4,7 @@ mod any_memory;
 mod before;
 mod every_operation;
 mod monotonic;
+mod one_name;
 mod partial;
 mod problems;
 #[cfg(target_os = "linux")]

@@ -29,6 +29,8 @@ struct Reference {
 /// What is kept from one analysis to the next.
 pub(super) struct Analyst {
     search: AnalyzeOptions,
+    /// Without limits: what was received is analyzed even if the collector is to stop.
+    pub(super) context: Context,
     reference: Option<Reference>,
     /// By fingerprint: the highest severity that was reported, and when the finding was last seen.
     findings: BTreeMap<String, (Severity, Instant)>,
@@ -54,18 +56,22 @@ fn likely(report: &Report) -> impl Iterator<Item = &RootCause> {
 impl Analyst {
     pub(super) fn new(thresholds: &Settings) -> Self {
         let search = AnalyzeOptions { search: true, thresholds: thresholds.clone(), ..AnalyzeOptions::default() };
-        Self { search, reference: None, findings: BTreeMap::new(), suspects: BTreeMap::new() }
+        Self {
+            search,
+            context: Context::default(),
+            reference: None,
+            findings: BTreeMap::new(),
+            suspects: BTreeMap::new(),
+        }
     }
 
     pub(super) fn analyze(&mut self, data: &Data, now: Instant) -> Option<Report> {
-        // What was received is analyzed even if the collector is to stop.
-        let context = Context::default();
-        let searched = verbs::analyze(data, &self.search, &context).ok()?;
+        let searched = verbs::analyze(data, &self.search, &self.context).ok()?;
         if let Some(Reference { service, options, since }) = &self.reference {
             if searched.analysis.root_causes.iter().any(|cause| cause.service == *service && cause.onset_ns.is_some()) {
                 return Some(searched);
             }
-            let compared = verbs::analyze(data, options, &context).ok()?;
+            let compared = verbs::analyze(data, options, &self.context).ok()?;
             if now - *since < MAX_REFERENCE_AGE && likely(&compared).any(|cause| cause.service == *service) {
                 return Some(compared);
             }
@@ -80,7 +86,7 @@ impl Analyst {
         spans.iter().filter(|span| span.start() >= onset).for_each(|span| is_normal[span.trace()] = false);
         (is_normal.iter().filter(|is_normal| **is_normal).count() >= MIN_REFERENCE_TRACES).then(|| {
             let mut options = self.search.clone();
-            options.compare_with(spans, |span| is_normal[spans.span(span).trace()]);
+            options.compare_with_routed(spans, self.context.routes(), |span| is_normal[spans.span(span).trace()]);
             Reference { service: cause.service.clone(), options, since: now }
         })
     }

@@ -116,6 +116,7 @@ impl Live {
             options.checks.iter().map(|check| start_check(check, options, past, counters, publish, context)).unzip();
         let mut traces = LiveTraces::new(options, Instant::now());
         traces.counters = Arc::clone(counters);
+        traces.analyst.context = context.only_routes();
         let share = Arc::clone(&traces.share);
         let (publish, shown) = (Arc::clone(publish), Arc::clone(latest));
         let privacy = context.privacy().for_another_report();

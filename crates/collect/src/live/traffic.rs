@@ -42,7 +42,7 @@ pub struct LiveTraces {
     logs: SpanLogs,
     /// When the logs were last searched for those without spans, and their traces.
     strays: (Instant, BTreeSet<u128>),
-    analyst: Analyst,
+    pub(super) analyst: Analyst,
     /// Whether the window has changed since it was analyzed.
     is_changed: bool,
     /// Traces are analyzed if their hash is at most this.

@@ -19,7 +19,7 @@ use causet_formats::traces::recorded_trace_id;
 use causet_report::outcome::{Extent, FilterFlag, Filtered, Finding, Report};
 use causet_report::units::duration;
 use causet_traces::ids::{ID_PLACEHOLDER, templates};
-use causet_traces::store::repair::Renaming;
+use causet_traces::store::repair::{Renaming, RoutedName};
 use causet_traces::store::{SpanStore, StoredSpan};
 use causet_traces::trace_context::TraceParent;
 use serde::{Deserialize, Serialize};
@@ -310,6 +310,11 @@ impl Filter {
             }
         }
         Self { operations, ..self.clone() }
+    }
+
+    /// Whether it asks for a span by its recorded name.
+    pub(crate) fn singles_out(&self, name: RoutedName<'_>) -> bool {
+        self.operations.iter().any(|asked| asked == name.recorded)
     }
 
     /// The traces that an analysis would select, whole and as they were recorded.

@@ -219,7 +219,7 @@ impl Context {
     /// The traces that meet the conditions, among spans with the names as recorded.
     #[doc(hidden)]
     pub fn selected_traces(&self, recorded: &SpanStore) -> Result<SelectedTraces, String> {
-        self.conditions.evaluate(recorded, self.privacy(), self.has_page(), |warning| self.warn(warning))
+        self.conditions.evaluate(recorded, self.routes(), self.privacy(), self.has_page(), |warning| self.warn(warning))
     }
 
     #[cfg(feature = "backends")]
@@ -250,6 +250,12 @@ impl Context {
     #[doc(hidden)]
     pub fn routes(&self) -> &[String] {
         self.reading().spans.routes()
+    }
+
+    /// The default context, but with the routes of this one.
+    #[doc(hidden)]
+    pub fn only_routes(&self) -> Self {
+        Self::default().with_reading(|reading| reading.spans = self.reading().spans.clone())
     }
 
     pub(super) fn shows_tables(&self) -> bool {

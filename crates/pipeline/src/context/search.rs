@@ -70,11 +70,12 @@ pub fn has_comparison(text: &str) -> bool {
 pub(crate) fn predicate<'a>(
     node: &Node,
     store: &'a SpanStore,
+    routes: &[String],
     privacy: &Privacy,
 ) -> Result<impl Fn(StoredSpan<'_>) -> Option<bool> + Sync + use<'a>, SyntaxError> {
     let mut node = node.clone();
     resolve_times(&mut node, store)?;
-    conditions::search_predicate(&node, store, privacy)
+    conditions::search_predicate(&node, store, routes, privacy)
 }
 
 fn resolve_times(node: &mut Node, store: &SpanStore) -> Result<(), SyntaxError> {

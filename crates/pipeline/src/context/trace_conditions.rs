@@ -45,11 +45,12 @@ impl TraceConditions {
         self.conditions.iter().any(|condition| concerns_symptoms(&condition.syntax))
     }
 
-    /// Conditions see the names as recorded, as in `query`, so this takes the spans before any renaming.
+    /// Conditions also see the names as recorded, so this takes the spans before any renaming.
     /// With `keeps_spans`, the result also has the matching spans.
     pub(crate) fn evaluate(
         &self,
         recorded: &SpanStore,
+        routes: &[String],
         privacy: &Privacy,
         keeps_spans: bool,
         warn: impl Fn(&str),
@@ -64,7 +65,7 @@ impl TraceConditions {
         let store = &*repaired.store;
         let mut predicates = Vec::new();
         for Condition { text, syntax } in &self.conditions {
-            predicates.push(predicate(syntax, store, privacy).map_err(|error| located(text, error))?);
+            predicates.push(predicate(syntax, store, routes, privacy).map_err(|error| located(text, error))?);
         }
 
         let keys: Vec<&str> = self.conditions.iter().flat_map(|condition| keys_in(&condition.syntax)).collect();

@@ -21,19 +21,24 @@ pub(super) struct Observations {
 }
 
 impl Observations {
-    /// Adds a group of whole, repaired traces.
+    /// Adds a group of whole traces, as the detectors see it.
+    pub(super) fn add_inner_names(&mut self, plan: &Plan, store: &SpanStore, family: &Family) {
+        if plan.baseline.is_some() || !plan.suppressions.is_empty() {
+            self.inner_names.merge(InnerNames::of(store, family));
+        }
+    }
+
+    /// Adds a group of whole, repaired traces with their recorded names.
     pub(super) fn add(&mut self, plan: &Plan, store: &SpanStore, family: &Family) {
         self.incomplete.merge(&IncompleteTraces::of(store));
         self.hidden_failures +=
             family.requests(store).filter(|root| !root.has_failed() && family.has_failed_request(*root)).count();
-        if plan.baseline.is_some() || !plan.suppressions.is_empty() {
-            self.inner_names.merge(InnerNames::of(store, family));
-        }
 
         let counts_missing = plan.loaded.config.traces.incomplete == Incomplete::Fail;
         let missing = complete::missing_parents(store, family);
         let order = std::cell::LazyCell::new(|| CausalGraph::new(store));
-        let subject = Observed { store, family, graph: &order, missing: counts_missing.then_some(&missing) };
+        let routes = plan.loaded.config.spans.routes();
+        let subject = Observed { store, family, graph: &order, missing: counts_missing.then_some(&missing), routes };
         for (at, planned) in plan.expectations.iter().enumerate() {
             match (self.evidence.get_mut(at), planned.that.evidence(&subject)) {
                 (None, first) => self.evidence.push(first),

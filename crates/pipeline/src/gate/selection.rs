@@ -20,7 +20,7 @@ pub(super) fn selected(loaded: &Loaded, check: usize, store: &SpanStore) -> Resu
     let text = loaded.config.checks[check].selection.as_ref();
     let Some(text) = text.filter(|_| !store.is_empty()) else { return Ok(None) };
 
-    let answer = syntax::parse(text.as_ref()).and_then(|node| predicate(&node, store));
+    let answer = syntax::parse(text.as_ref()).and_then(|node| predicate(&node, store, loaded.config.spans.routes()));
     let answer = answer.map_err(|(at, message)| loaded.error_within(text, at, &message))?;
     Ok(Some(store.iter().map(|span| answer(span) == Some(true)).collect()))
 }

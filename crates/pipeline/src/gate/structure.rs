@@ -135,7 +135,10 @@ impl Run<'_> {
         }
 
         Some(match file {
-            StructureFile::ByHandler(committed) => StructureCheck::ByHandler { committed, run: Box::default() },
+            StructureFile::ByHandler(committed) => {
+                let run = Box::new(HandlerRun::new(&committed, self.context.routes()));
+                StructureCheck::ByHandler { committed, run }
+            }
             StructureFile::ByTest(committed) => StructureCheck::ByTest { committed, run: TestRuns::default() },
         })
     }
@@ -151,6 +154,7 @@ impl Run<'_> {
         match check {
             StructureCheck::ByHandler { committed, run } => {
                 let mut visible = run.named_as_in(committed);
+                run.stand_in_for_paths(&mut visible);
                 let reduced = run.omit_newly_visible(&mut visible, committed);
                 if !reduced.is_empty() {
                     self.warn(path.clone(), format!("newly visible, so not compared: calls of {}", some_of(&reduced)));

@@ -1,6 +1,7 @@
 //! Judges the traces of a gate by detectors and expectations, and applies suppressions and the baseline.
 
 use super::Run;
+use super::earlier_names::is_accepted_path;
 use super::observations::Observations;
 use super::rules::ConfiguredRules;
 use super::selection;
@@ -8,7 +9,7 @@ use super::structure::StructureCheck;
 use crate::check::request::{Source, absolute, known_as};
 use crate::inputs::blind_spots::BlindSpots;
 use crate::inputs::proviso::Proviso;
-use crate::inputs::repair::repairs_of;
+use crate::inputs::repair::{defects_of, repairs_of};
 use crate::survey::{Baseline, Policy, Purpose, Scope, Survey};
 use crate::traces::races::RaceOptions;
 use crate::{Data, Filter, kept};
@@ -27,6 +28,7 @@ use causet_traces::calls::undecided::is_outcome_key;
 use causet_traces::causal::CausalOutline;
 use causet_traces::extract;
 use causet_traces::store::SpanStore;
+use std::borrow::Cow;
 use std::collections::BTreeSet;
 
 impl Run<'_> {
@@ -58,7 +60,6 @@ impl Run<'_> {
         let mut recording = RecordedRequests::default();
         let mut may_have_races = false;
         let is_whole = self.each_group(data, |run, read| {
-            // Names stay as recorded, because expectations and baselines refer to them.
             let repaired = read.repaired();
             let judged = (is_of_run && run.plan.loaded.config.run.intended_4xx)
                 .then(|| repaired.store.without_intended_errors())
@@ -80,8 +81,15 @@ impl Run<'_> {
             let graph = excused_graph.as_ref().unwrap_or(graph);
             tests_have_errors |= store.key(TestRuns::NAME_KEY).is_some() && store.iter().any(|span| span.has_failed());
 
+            // Expectations and the snapshot find their aliases from the recorded names.
+            observations.add(plan, store, graph.family());
+            let routed = store.routed(context.routes(), is_accepted_path(plan));
+            let routed_graph = matches!(routed.store, Cow::Owned(_)).then(|| CausalOutline::new(&routed.store));
+            let store = &*routed.store;
+            let graph = routed_graph.as_ref().unwrap_or(graph);
+
             if run.wants_traces() {
-                repairs.extend(repairs_of(&repaired));
+                repairs.extend(repairs_of(&repaired).into_iter().chain(defects_of(&routed)));
                 overview = (!is_divided).then(|| match context.shows_tables() {
                     true => causet_analyses::overview::overview(store, graph),
                     false => causet_analyses::overview::totals(store),
@@ -97,7 +105,7 @@ impl Run<'_> {
 
             carriers += run.unchecked_carriers(read);
             survey.merge(Survey::of(store, graph, policy, context.stop()));
-            observations.add(plan, store, graph.family());
+            observations.add_inner_names(plan, store, graph.family());
             if is_divided && context.has_page() {
                 shown.get_or_insert_with(|| store.clone());
             }

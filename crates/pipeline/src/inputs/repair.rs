@@ -26,13 +26,12 @@ pub(crate) fn repairs_of(repaired: &Repaired<'_>) -> Vec<Repair> {
             ((Completeness::SAMPLING, "sampled by Jaeger; all numbers are of recorded spans"), spans)
         },
     ];
-    repaired
-        .defects
-        .iter()
-        .map(|(defect, spans)| (described(*defect), *spans))
-        .chain(others)
-        .filter_map(repair)
-        .collect()
+    defects_of(repaired).into_iter().chain(others.into_iter().filter_map(repair)).collect()
+}
+
+/// Only the repairs that have changed the store.
+pub(crate) fn defects_of(repaired: &Repaired<'_>) -> Vec<Repair> {
+    repaired.defects.iter().filter_map(|(defect, spans)| repair((described(*defect), *spans))).collect()
 }
 
 /// The spans whose parent had ended long before. They stay in their trace, but are no calls of that parent.

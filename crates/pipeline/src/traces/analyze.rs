@@ -65,9 +65,15 @@ impl AnalyzeOptions {
 
     /// Compares with the selected spans, by position: all spans of some traces of normal operation.
     pub fn compare_with(&mut self, normal: &SpanStore, counts: impl Fn(usize) -> bool) {
+        self.compare_with_routed(normal, &[], counts);
+    }
+
+    /// The same with the routes that the user has listed.
+    #[doc(hidden)]
+    pub fn compare_with_routed(&mut self, normal: &SpanStore, routes: &[String], counts: impl Fn(usize) -> bool) {
         let selected: HashSet<u128> =
             normal.iter().filter(|span| counts(span.index())).map(|span| span.trace_id()).collect();
-        let normal = &*normal.repaired().with_names(&Renaming::of(&[normal])).store;
+        let normal = &*normal.repaired().with_names(&Renaming::of(&[normal]).with_routes(routes)).store;
         let traces: Vec<bool> = normal.traces().iter().map(|id| selected.contains(id)).collect();
         self.compare_with_traces(normal, &traces);
     }

@@ -13,7 +13,7 @@ use causet_report::registry::suggest;
 use causet_traces::conditions::syntax::Node;
 use causet_traces::conditions::{
     attribute, attribute_keys, concerns_outcome, concerns_relatives, event_attribute, event_keys_for, event_keys_in,
-    is_similar, keys_in, number_in, other_names, quotations_in,
+    is_similar, keys_in, naming_keys, number_in, other_names, quotations_in,
 };
 use causet_traces::store::{Any, SpanStore, Synopsis};
 use rayon::prelude::*;
@@ -206,7 +206,8 @@ impl<'a> QueryTally<'a> {
         let (conditions, _, measures) = &self.parsed;
         let needs_outcomes =
             conditions.iter().any(concerns_outcome) || context.reading().spans.contradiction_fails().is_some();
-        let keys = self.keys().into_iter().map(str::to_owned).collect();
+        let keys = self.keys().into_iter().chain(naming_keys(conditions, all)).collect::<BTreeSet<_>>();
+        let keys = keys.into_iter().map(str::to_owned).collect();
         let needs_whole_spans = self.options.conceals_groups
             || self.list.as_ref().is_some_and(TraceList::needs_roots)
             || !self.event_keys().is_empty()
@@ -221,14 +222,23 @@ impl<'a> QueryTally<'a> {
         let repaired = traces.repaired();
         let store = &*repaired.store;
         self.repairs.extend(crate::inputs::repair::repairs_of(&repaired));
-        let (selected, filtered) = selected(store, &self.options.filter)?;
+
+        // Conditions know the aliases of a name, and need the recorded one for that.
+        let filter = &self.options.filter;
+        let uses_names =
+            !filter.operations.is_empty() || self.parsed.1.iter().any(|by| matches!(by, SpanField::Operation));
+        let routed = uses_names.then(|| store.routed(context.routes(), |name| filter.singles_out(name)));
+        self.repairs.extend(routed.iter().flat_map(crate::inputs::repair::defects_of));
+        let named = routed.as_ref().map_or(store, |routed| &routed.store);
+
+        let (selected, filtered) = selected(named, filter)?;
         if store.has_empty_inputs() {
             return Ok(());
         }
         let (spans, undecided) = meeting(store, selected, self.options, &self.parsed.0, context)?;
-        let spans = in_groups(store, spans, &self.parsed.1, &self.options.only_groups);
+        let spans = in_groups(named, spans, &self.parsed.1, &self.options.only_groups);
         if self.options.traces.is_none() {
-            self.groups.add(store, &spans, exact_durations);
+            self.groups.add(named, &spans, exact_durations);
         }
         if let Some(list) = &mut self.list {
             list.add(store, &spans);
@@ -375,7 +385,8 @@ fn meeting(
     }
     let mut answers = vec![Some(true); spans.len()];
     for (text, node) in options.conditions.iter().zip(conditions) {
-        let meets = predicate(node, store, context.privacy()).map_err(|error| located(text, error))?;
+        let meets =
+            predicate(node, store, context.routes(), context.privacy()).map_err(|error| located(text, error))?;
         let open = answers.par_iter_mut().zip(&spans).filter(|(answer, _)| **answer != Some(false));
         open.for_each(|(answer, span)| match meets(store.span(*span as usize)) {
             Some(true) => {}

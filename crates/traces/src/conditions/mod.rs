@@ -9,6 +9,7 @@
 //! A search, unlike a condition of the gate, also reaches all that a report shows of a span (`shown`), and the attributes of its
 //! events (`events`).
 
+mod aliases;
 mod events;
 mod exceptions;
 mod numbers;
@@ -20,6 +21,8 @@ mod usage;
 mod words;
 
 #[doc(hidden)]
+pub use aliases::naming_keys;
+#[doc(hidden)]
 pub use events::{event_attribute, event_keys_for};
 #[doc(hidden)]
 pub use exceptions::ExceptionField;
@@ -30,6 +33,7 @@ pub use periods::trace_periods;
 #[doc(hidden)]
 pub use usage::{AGENT_MARKS, is_usage};
 
+use self::aliases::Aliases;
 use self::relatives::{Forest, Relation};
 use self::syntax::{Node, NodeKind as Syntax, Operator, SyntaxError};
 use crate::private::Privacy;
@@ -51,6 +55,8 @@ pub enum Condition {
     Not(Box<Condition>),
     /// The spans of an operation or a service.
     Named(Name),
+    /// The spans with an alias, by class.
+    Aliased(Vec<bool>),
     Text(Field, bool, Pattern),
     Has(Sym),
     Failed,
@@ -106,13 +112,17 @@ pub struct Names<'a> {
     pub operations: Vec<Sym>,
     /// Built for the first condition on relatives.
     forest: OnceLock<Forest>,
+    /// The routes that the user has listed.
+    routes: &'a [String],
+    /// Built for the first name that may be one.
+    aliases: OnceLock<Aliases>,
     /// In a search, what its report may show. The gate has none.
     search: Option<&'a Privacy>,
 }
 
 impl<'a> Names<'a> {
     #[doc(hidden)]
-    pub fn new(store: &'a SpanStore) -> Self {
+    pub fn new(store: &'a SpanStore, routes: &'a [String]) -> Self {
         let distinct = |of: fn(StoredSpan<'a>) -> Sym, unread: Option<&Vec<Sym>>| {
             let mut seen = vec![false; store.strings().len()];
             let all = store.iter().map(of).chain(unread.into_iter().flatten().copied());
@@ -120,7 +130,23 @@ impl<'a> Names<'a> {
         };
         let services = distinct(StoredSpan::service, store.whole.as_ref().map(|whole| &whole.services));
         let operations = distinct(StoredSpan::name, store.whole.as_ref().map(|whole| &whole.operations));
-        Self { store, services, operations, forest: OnceLock::new(), search: None }
+        Self { store, services, operations, forest: OnceLock::new(), routes, aliases: OnceLock::new(), search: None }
+    }
+
+    /// `None` if the pattern can match no alias: each has a path.
+    fn aliases(&self, pattern: &Pattern) -> Option<&Aliases> {
+        let may_match = !matches!(pattern, Pattern::Is(name) if !name.contains('/'));
+        may_match.then(|| self.aliases.get_or_init(|| Aliases::new(self.store, self.routes)))
+    }
+
+    fn has_alias(&self, pattern: &Pattern) -> bool {
+        self.aliases(pattern).is_some_and(|aliases| aliases.knows(pattern))
+    }
+
+    /// The spans with an alias that matches, if there are any.
+    fn aliased(&self, pattern: &Pattern) -> Option<Condition> {
+        let classes = self.aliases(pattern)?.classes(pattern);
+        classes.contains(&true).then_some(Condition::Aliased(classes))
     }
 
     /// The attribute of events that a key means in a search.
@@ -140,8 +166,9 @@ impl<'a> Names<'a> {
     /// Text in quotes is the name of a service or an operation. In a search, any other is a phrase.
     fn quotation(&self, text: &str, at: usize) -> Result<Condition, SyntaxError> {
         let names = || self.services.iter().chain(&self.operations).map(|sym| self.store.text(*sym));
-        let Some(privacy) = self.search.filter(|_| names().all(|name| name != text)) else {
-            return self.either(text, at).map(Condition::Named);
+        let is_route = || self.aliases(&Pattern::Is(text.to_owned())).is_some_and(|all| all.routed.contains(text));
+        let Some(privacy) = self.search.filter(|_| names().all(|name| name != text) && !is_route()) else {
+            return self.either(text, at);
         };
 
         let mut answers = words::answers(self.store, text, &|key| privacy.is_public(key));
@@ -150,7 +177,7 @@ impl<'a> Names<'a> {
         // An excerpt can't tell that no span has the phrase.
         let is_absent = self.store.whole.is_none() && !answers.contains(&Some(true));
         if is_absent && names().any(|name| is_similar(name, text)) {
-            return self.either(text, at).map(Condition::Named);
+            return self.either(text, at);
         }
         Ok(Condition::Found(answers))
     }
@@ -176,9 +203,16 @@ impl<'a> Names<'a> {
         self.known("service", &self.services, name, at)
     }
 
+    /// The spans that have this name, or this alias.
     #[doc(hidden)]
-    pub fn operation(&self, name: &str, at: usize) -> Result<Sym, SyntaxError> {
-        self.known("operation", &self.operations, name, at)
+    pub fn operation(&self, name: &str, at: usize) -> Result<Condition, SyntaxError> {
+        let pattern = &Pattern::Is(name.to_owned());
+        let recorded = match self.known("operation", &self.operations, name, at) {
+            Ok(sym) => Some(Condition::Named(Name::Operation(sym))),
+            Err(_) if self.has_alias(pattern) => None,
+            Err(error) => return Err(error),
+        };
+        Ok(Condition::Any(recorded.into_iter().chain(self.aliased(pattern)).collect()))
     }
 
     /// The key of an attribute; `None` if no span has it, which is an error if one edit makes it a key that spans have:
@@ -206,7 +240,7 @@ impl<'a> Names<'a> {
 
     /// Resolves a name as an operation or a service; an error if it is both.
     #[doc(hidden)]
-    pub fn either(&self, name: &str, at: usize) -> Result<Name, SyntaxError> {
+    pub fn either(&self, name: &str, at: usize) -> Result<Condition, SyntaxError> {
         match (self.operation(name, at), self.service(name, at)) {
             (Ok(_), Ok(_)) => Err((
                 at,
@@ -214,11 +248,11 @@ impl<'a> Names<'a> {
                     "`{name}` is both a service and an operation; write service == \"{name}\" or operation == \"{name}\""
                 ),
             )),
-            (Ok(sym), Err(_)) => Ok(Name::Operation(sym)),
-            (Err(_), Ok(sym)) => Ok(Name::Service(sym)),
+            (Ok(spans), Err(_)) => Ok(spans),
+            (Err(_), Ok(sym)) => Ok(Condition::Named(Name::Service(sym))),
             (Err(_), Err(_)) => {
                 let all: Vec<Sym> = self.services.iter().chain(&self.operations).copied().collect();
-                self.known("service or operation", &all, name, at).map(Name::Operation)
+                self.known("service or operation", &all, name, at).map(Name::Operation).map(Condition::Named)
             }
         }
     }
@@ -238,8 +272,9 @@ pub fn is_similar(known: &str, key: &str) -> bool {
 pub fn predicate<'a>(
     node: &Node,
     store: &'a SpanStore,
+    routes: &[String],
 ) -> Result<impl Fn(StoredSpan<'_>) -> Option<bool> + Sync + use<'a>, SyntaxError> {
-    let condition = condition(node, &Names::new(store))?;
+    let condition = condition(node, &Names::new(store, routes))?;
     Ok(move |span: StoredSpan<'_>| condition.answer(store, span))
 }
 
@@ -248,9 +283,10 @@ pub fn predicate<'a>(
 pub fn search_predicate<'a>(
     node: &Node,
     store: &'a SpanStore,
+    routes: &[String],
     privacy: &Privacy,
 ) -> Result<impl Fn(StoredSpan<'_>) -> Option<bool> + Sync + use<'a>, SyntaxError> {
-    let condition = condition(node, &Names { search: Some(privacy), ..Names::new(store) })?;
+    let condition = condition(node, &Names { search: Some(privacy), ..Names::new(store, routes) })?;
     Ok(move |span: StoredSpan<'_>| condition.answer(store, span))
 }
 
@@ -479,7 +515,13 @@ fn comparison(operator: Operator, left: &Node, right: &Node, names: &Names<'_>) 
         _ => Field::Status,
     };
     known_text(&field, &pattern, text, right.at, names)?;
-    Ok(Condition::Text(field, operator != Operator::NotEqual, pattern))
+
+    let is_wanted = operator != Operator::NotEqual;
+    let Some(aliased) = matches!(field, Field::Operation).then(|| names.aliased(&pattern)).flatten() else {
+        return Ok(Condition::Text(field, is_wanted, pattern));
+    };
+    let named = Condition::Any(vec![aliased, Condition::Text(field, true, pattern)]);
+    Ok(if is_wanted { named } else { Condition::Not(Box::new(named)) })
 }
 
 /// Checks that the text matches at least one span.
@@ -492,7 +534,8 @@ fn known_text(field: &Field, pattern: &Pattern, text: &str, at: usize, names: &N
         Field::Status => ("status", vec!["unset", "ok", "error"]),
         Field::Attribute(_) | Field::Exception(..) => return Ok(()),
     };
-    if known.iter().any(|known| pattern.matches(known)) {
+    if known.iter().any(|known| pattern.matches(known)) || matches!(field, Field::Operation) && names.has_alias(pattern)
+    {
         return Ok(());
     }
 
@@ -530,6 +573,7 @@ impl Condition {
             Self::Not(inner) => inner.answer(store, span).map(|answer| !answer),
             Self::Named(Name::Operation(sym)) => Some(span.name() == *sym),
             Self::Named(Name::Service(sym)) => Some(span.service() == *sym),
+            Self::Aliased(classes) => Some(classes[store.classes().of(span)]),
             Self::Has(key) => of_attribute(attribute(store, span, *key).map(|_| true)),
             Self::Failed | Self::Text(Field::Status, ..) if span.is_undecided() => None,
             Self::Failed if is_open && span.status() == StatusCode::Unset => span.has_failed().then_some(true),

@@ -1,7 +1,7 @@
 //! Counts the calls of each visit. Names are numbers until all visits are counted.
 
 use super::by_test::{TestNames, TestRuns};
-use super::names::{Name, Names, Spelling, incomplete_traces, is_served};
+use super::names::{Name, Names, Spelling, Vocabulary, incomplete_traces, is_served};
 use super::{Handler, Structure, Target};
 use crate::calls::waiting::{is_leaked, precedes};
 use crate::calls::{Classes, Failures, Family};
@@ -98,26 +98,32 @@ struct Made<'a> {
 impl Structure {
     /// Counts all traces of a store. O(n log n).
     pub fn new(store: &SpanStore, family: &Family) -> Self {
-        Self::spelled(store, family, Spelling::Present)
+        Self::spelled(store, family, Spelling::Present, None)
     }
 
-    pub(super) fn spelled(store: &SpanStore, family: &Family, spelling: Spelling) -> Self {
+    pub(super) fn spelled(
+        store: &SpanStore,
+        family: &Family,
+        spelling: Spelling,
+        vocabulary: Option<Vocabulary<'_>>,
+    ) -> Self {
+        let names = || Names::new(store, family, spelling).with_vocabulary(vocabulary);
         let mut statements = StatementSpans::new(store, family);
         let mut has_doubles = false;
-        let once = Self::count(store, family, spelling, &mut |span| {
+        let once = Self::count(store, family, names(), &mut |span| {
             statements.outer_sibling(span).inspect(|_| has_doubles = true).is_some()
         });
-        Self { doubled: has_doubles.then(|| Self::count(store, family, spelling, &mut |_| false).handlers), ..once }
+        Self { doubled: has_doubles.then(|| Self::count(store, family, names(), &mut |_| false).handlers), ..once }
     }
 
-    fn count(store: &SpanStore, family: &Family, spelling: Spelling, is_double: &mut IsDouble<'_>) -> Self {
+    fn count<'a>(store: &'a SpanStore, family: &'a Family, names: Names<'a>, is_double: &mut IsDouble<'_>) -> Self {
         let calls = family.reduced(store);
         let failures = Failures::new(store);
         let clocks = Resolutions::new(store);
         let classes = family.table(store).classes();
         let has_succeeded = classes.decide(store, |span| !calls.has_failed(span) && !failures.is_client_error(span));
         let mut numbering = Numbering {
-            names: Names::new(store, family, spelling),
+            names,
             classes,
             texts: IndexSet::default(),
             handlers: vec![None; classes.count()],

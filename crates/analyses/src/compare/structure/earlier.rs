@@ -1,11 +1,14 @@
 //! What the recorders of release 0.1.4 would have made of a run. Files of versions 1 and 2 can hold no more than that.
 
-use super::names::{EARLIER_ROUTE, Spelling};
-use super::snapshot::deviation;
+use super::aliases::FileNames;
+use super::names::{EARLIER_ROUTE, Spelling, Vocabulary};
+use super::snapshot::{deviation, listed_calls};
 use super::{Structure, StructureSnapshot};
 use causet_traces::calls::Family;
 use causet_traces::private::is_route_pattern;
 use causet_traces::store::SpanStore;
+use causet_traces::store::repair::Renaming;
+use std::collections::BTreeSet;
 
 /// Marks a request or a statement that they did not record.
 const RECORDED_SINCE: &str = "causet.recorded_since";
@@ -27,22 +30,32 @@ pub fn newly_visible(store: &SpanStore, family: &Family) -> Vec<bool> {
 }
 
 /// A run for a file of version 1, which does not say which recorder it is from.
-#[derive(Default)]
 pub struct HandlerRun {
+    file: FileNames,
+    routes: Vec<String>,
     present: Structure,
     earlier: Structure,
 }
 
 impl HandlerRun {
-    /// Adds whole traces.
+    /// An empty run. `routes` are those that the user has listed.
+    pub fn new(file: &StructureSnapshot, routes: &[String]) -> Self {
+        let calls = file.handlers.values().flat_map(listed_calls);
+        let file = file.handlers.keys().cloned().chain(calls).collect();
+        Self { file, routes: routes.to_vec(), present: Structure::default(), earlier: Structure::default() }
+    }
+
+    /// Adds whole traces with their recorded names.
     pub fn add(&mut self, store: &SpanStore, family: &Family) {
-        let present = Structure::new(store, family);
+        let renaming = &Renaming::declared(store, &self.routes, |_| false);
+        let vocabulary = Some(Vocabulary { renaming, file: &self.file });
+        let present = Structure::spelled(store, family, Spelling::Present, vocabulary);
         let differs = [RECORDED_SINCE, EARLIER_ROUTE].iter().any(|name| store.key(name).is_some())
             || present.handlers.keys().any(|name| name.split(' ').any(is_route_pattern));
 
         self.earlier.merge(if differs {
             let visible = store.select(&Vec::from_iter(newly_visible(store, family).iter().map(|is_new| !is_new)));
-            Structure::spelled(&visible, &Family::new(&visible), Spelling::Earlier)
+            Structure::spelled(&visible, &Family::new(&visible), Spelling::Earlier, vocabulary)
         } else {
             present.clone()
         });
@@ -56,6 +69,25 @@ impl HandlerRun {
             run.handlers.entry(name.clone()).or_insert_with(|| handler.clone());
         }
         run
+    }
+
+    /// Lets the visits of a route stand in for the unvisited handlers that the file has with a path of it. Otherwise, new paths
+    /// or renamed spans would take them out of the comparison.
+    pub fn stand_in_for_paths(&self, run: &mut Structure) {
+        let Structure { handlers, incomplete, doubled, .. } = run;
+        let visited = BTreeSet::from_iter(handlers.keys().cloned());
+        for handlers in [handlers, incomplete].into_iter().chain(doubled) {
+            for (route, handler) in std::mem::take(handlers) {
+                let mut names = self.file.paths_of(&route);
+                names.retain(|name| !visited.contains(*name));
+                if names.is_empty() {
+                    names.push(&route);
+                }
+                for name in names {
+                    handlers.entry(name.to_owned()).or_default().merge(handler.clone());
+                }
+            }
+        }
     }
 
     /// Takes the newly visible calls out of the handlers that the file has without them, and returns these handlers.

@@ -4,6 +4,7 @@
 //! `POST /permit` before `INSERT orders` in 6. `count` makes such counts with the `names` of spans, `changes` compares those of two
 //! runs, and `snapshot` keeps them in a file, whose syntax is in `text`. Spans that name their tests are compared `by_test`.
 
+mod aliases;
 mod by_test;
 mod changes;
 mod conflicts;

@@ -4,12 +4,14 @@
 //! a statement's verb and first table, or else the host and the span name. So two paths of an untraced host are one
 //! call, unless the spans have `url.template`. A statement that both an ORM and its driver record counts once.
 
+use super::aliases::FileNames;
 use super::{Access, Target};
 use crate::calls::{Databases, Family};
 use crate::statements::{shape, summary};
 use crate::store::{SpanKind, SpanStore, StoredSpan, Sym};
 use causet_traces::ids::without_id_words;
 use causet_traces::private::{is_route_pattern, masked_name, strictly_masked_name};
+use causet_traces::store::repair::Renaming;
 use causet_traces::transactions::AttributeNames;
 use foldhash::HashMap;
 use std::borrow::Cow;
@@ -40,6 +42,7 @@ enum Role {
 #[derive(PartialEq, Eq, Hash)]
 struct Key {
     role: Role,
+    service: Sym,
     party: Sym,
     name: Sym,
     work: usize,
@@ -53,7 +56,15 @@ pub(super) enum Spelling {
     Earlier,
 }
 
+/// How the recorded names of requests become those of a snapshot.
+#[derive(Clone, Copy)]
+pub(super) struct Vocabulary<'a> {
+    pub renaming: &'a Renaming,
+    pub file: &'a FileNames,
+}
+
 pub(super) struct Names<'a> {
+    vocabulary: Option<Vocabulary<'a>>,
     spelling: Spelling,
     earlier_route: AttributeNames,
     store: &'a SpanStore,
@@ -65,7 +76,12 @@ pub(super) struct Names<'a> {
 impl<'a> Names<'a> {
     pub(super) fn new(store: &'a SpanStore, family: &'a Family, spelling: Spelling) -> Self {
         let earlier_route = AttributeNames::new(store, &[EARLIER_ROUTE]);
-        Self { spelling, earlier_route, store, family, databases: Databases::new(store), known: HashMap::default() }
+        let databases = Databases::new(store);
+        Self { vocabulary: None, spelling, earlier_route, store, family, databases, known: HashMap::default() }
+    }
+
+    pub(super) fn with_vocabulary(self, vocabulary: Option<Vocabulary<'a>>) -> Self {
+        Self { vocabulary, ..self }
     }
 
     /// Whether a span is the caller's end of a call.
@@ -123,7 +139,7 @@ impl<'a> Names<'a> {
 
     fn name(&mut self, role: Role, party: Sym, span: StoredSpan<'_>) -> Name {
         let works = self.family.works(self.store);
-        let key = Key { role, party, name: span.name(), work: works.number(span) };
+        let key = Key { role, service: span.service(), party, name: span.name(), work: works.number(span) };
         let name = self.known.entry(key).or_insert_with(|| {
             let label = Some(works.label(span)).filter(|label| !label.is_empty());
             let operation = match role {
@@ -135,23 +151,36 @@ impl<'a> Names<'a> {
                 _ => label.map(str::to_owned),
             };
             let operation = operation.as_deref().unwrap_or(span.name_text());
-            let is_pattern = role == Role::Handler
-                && self.spelling == Spelling::Present
-                && operation.split(' ').any(is_route_pattern);
-            let operation =
-                if is_pattern { masked_name(operation) } else { strictly_masked_name(&without_id_words(operation)) };
+            let keeps_patterns = role == Role::Handler && self.spelling == Spelling::Present;
+            let masked = |operation: &str| match keeps_patterns && operation.split(' ').any(is_route_pattern) {
+                true => masked_name(operation),
+                false => strictly_masked_name(&without_id_words(operation)),
+            };
 
             let party = self.store.text(party);
             let party = if role == Role::Handler { party.to_owned() } else { host_name(party) };
-            let target = Target { is_unanswered: role == Role::Request, access: access(&operation) };
-            Name {
-                text: without_separators(&format!("{} {operation}", masked_name(&party))).into(),
-                target,
-                unanswered: None,
-            }
+            let text = |operation: &str| without_separators(&format!("{} {}", masked_name(&party), masked(operation)));
+
+            let recorded = text(operation);
+            let text = match self.vocabulary.filter(|_| matches!(role, Role::Handler | Role::Request)) {
+                Some(Vocabulary { renaming, file }) => {
+                    let routed = routed_label(span, operation, renaming).map(|label| text(&label));
+                    file.spelling(&recorded, routed.as_ref().unwrap_or(&recorded)).into()
+                }
+                None => recorded.into(),
+            };
+            let target = Target { is_unanswered: role == Role::Request, access: access(&masked(operation)) };
+            Name { text, target, unanswered: None }
         });
         name.clone()
     }
+}
+
+/// The label that a span would have if it were named after its route.
+fn routed_label(span: StoredSpan<'_>, label: &str, renaming: &Renaming) -> Option<String> {
+    let routed = renaming.routed_name(span)?;
+    let work = label.strip_prefix(span.name_text())?.trim_start();
+    Some(if routed.contains(work) { routed } else { format!("{routed} {work}") })
 }
 
 pub(super) fn is_served(span: StoredSpan<'_>) -> bool {

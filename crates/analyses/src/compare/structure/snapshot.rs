@@ -315,7 +315,7 @@ fn revised(known: &BTreeSet<Fact>, handler: &Handler) -> (BTreeSet<Fact>, Deviat
     (facts, worst)
 }
 
-fn listed_calls(facts: &BTreeSet<Fact>) -> BTreeSet<String> {
+pub(super) fn listed_calls(facts: &BTreeSet<Fact>) -> BTreeSet<String> {
     facts
         .iter()
         .filter_map(|fact| if let Fact::Calls { call, .. } = fact { Some(call.clone()) } else { None })

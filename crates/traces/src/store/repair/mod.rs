@@ -15,7 +15,9 @@ pub use ids::shared_ids;
 #[doc(hidden)]
 pub use names::{Renamed, Renaming, store_of_names, telling_names};
 #[doc(hidden)]
-pub use routes::is_route;
+pub use routes::{RoutedName, has_parameter, is_route, is_same_route, matches as fits_route};
+
+pub(crate) use names::unread_names;
 
 use super::{SpanStore, Synopsis};
 use std::borrow::Cow;
@@ -82,6 +84,24 @@ impl SpanStore {
         repaired.apply(Defect::OnlyLinked, ids::adopt_linked);
         repaired.apply(Defect::MissingStart, forget_lone_durations);
         repaired
+    }
+
+    /// The same spans, at the same positions and with the same outcomes, named as in [`Renaming::declared`].
+    #[doc(hidden)]
+    pub fn routed(&self, listed: &[String], keeps: impl Fn(RoutedName<'_>) -> bool) -> Repaired<'_> {
+        let renaming = Renaming::declared(self, listed, keeps);
+        let recorded = Repaired { store: Cow::Borrowed(self), defects: Vec::new() };
+        if renaming.routes.is_empty() {
+            return recorded;
+        }
+
+        let mut routed = recorded.with_names(&renaming);
+        if let Cow::Owned(store) = &mut routed.store {
+            // A gate may have excused some errors.
+            store.failed.clone_from(&self.failed);
+            store.undecided.clone_from(&self.undecided);
+        }
+        routed
     }
 }
 

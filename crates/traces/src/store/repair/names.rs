@@ -5,12 +5,12 @@
 //! number, or if enough names differ only there. A comparison reveals more ids; see [`super::regenerated`].
 
 use super::regenerated;
-use super::routes::{Owner, RecordedRoute, Routes, recorded_routes};
+use super::routes::{Owner, RecordedRoute, RoutedName, Routes, names_in, recorded_routes};
 use crate::ids::{self, ID_PLACEHOLDER, IdStyles, MANY_NAMES, NameTemplate, SEVERAL_NAMES};
 use crate::semconv;
-use crate::store::synopsis::Name;
+use crate::store::synopsis::{Name, Synopsis};
 use crate::store::urls::SERVERS;
-use crate::store::{Any, NewSpan, Resource, SpanStore, StoreBuilder, Sym};
+use crate::store::{Any, NewSpan, Resource, SpanStore, StoreBuilder, StoredSpan, Sym};
 use foldhash::HashMap;
 use serde::{Deserialize, Serialize};
 use std::borrow::Cow;
@@ -31,7 +31,7 @@ fn min_names(id_length: usize) -> usize {
 }
 
 /// Which names are rewritten. Traces that are compared need the same.
-#[derive(Clone, Serialize, Deserialize)]
+#[derive(Clone, Default, Serialize, Deserialize)]
 #[doc(hidden)]
 pub struct Renaming {
     pub(super) routes: Routes,
@@ -52,7 +52,7 @@ pub struct Renamed {
 }
 
 /// The templates that replace span names. `/orders/{id}` may stand for numbers, and still leave `/orders/export2024` alone.
-#[derive(Clone, Serialize, Deserialize)]
+#[derive(Clone, Default, Serialize, Deserialize)]
 pub(super) struct Templates {
     numeric: BTreeSet<String>,
     any_style: BTreeSet<String>,
@@ -117,20 +117,45 @@ impl Renaming {
     /// For the spans of some stores together.
     #[doc(hidden)]
     pub fn of(stores: &[&SpanStore]) -> Self {
-        let unread = store_of_names(stores.iter().filter_map(|store| store.synopsis()).flat_map(|all| &all.names));
-        let stores = &[stores, &[&unread]].concat();
+        let unread = Vec::from_iter(stores.iter().map(|store| unread_names(store)));
+        let sides = stores.iter().zip(&unread).map(|(store, unread)| [*store, unread]);
+        let compared = Vec::from_iter(sides.clone().filter(|[store, _]| !store.has_empty_inputs()));
+        let mut routes = Routes::recorded_in(&compared);
+        if compared.len() == 1 {
+            routes.adopt_many_paths();
+        }
+
+        let stores = &Vec::from_iter(sides.flatten());
         let mut namespaces: BTreeMap<&str, BTreeSet<&str>> = BTreeMap::new();
         for (store, of) in stores.iter().flat_map(|store| store.resources.iter().map(move |of| (store, of))) {
             namespaces.entry(store.text(of.service)).or_default().extend(namespace(store, of));
         }
         let services = namespaces.into_iter().filter(|(_, namespaces)| namespaces.len() > 1);
         let services = services.map(|(name, _)| name.to_owned()).collect();
-        Self {
-            routes: Routes::recorded_in(stores),
-            templates: name_templates(stores),
-            services,
-            scattered: BTreeSet::new(),
+        Self { routes, templates: name_templates(stores), services, scattered: BTreeSet::new() }
+    }
+
+    /// Only by the routes that the spans declare or the user has listed, without any guess. The names for which `keeps` is
+    /// true stay as they were recorded.
+    #[doc(hidden)]
+    pub fn declared(store: &SpanStore, listed: &[String], keeps: impl Fn(RoutedName<'_>) -> bool) -> Self {
+        let side = [store, &unread_names(store)];
+        let mut renaming = Self { routes: Routes::recorded_in(&[side]), ..Self::default() }.with_routes(listed);
+        if !renaming.routes.is_empty() {
+            renaming.routes.keep(side, keeps);
         }
+        renaming
+    }
+
+    /// The name of a recorded span, if its route is declared.
+    #[doc(hidden)]
+    pub fn routed_name(&self, span: StoredSpan<'_>) -> Option<String> {
+        self.routes.name(Owner::of(span), span.name_text())
+    }
+
+    /// The name of a recorded span, if it seems to have an id.
+    pub(crate) fn guessed_name(&self, span: StoredSpan<'_>) -> Option<&String> {
+        self.templates.of(span.name_text())
     }
 
     /// For the two sides of a comparison, which together reveal more ids than each one alone.
@@ -155,14 +180,12 @@ impl Renaming {
             return BTreeSet::new();
         }
 
-        let unread = store_of_names(store.synopsis().into_iter().flat_map(|all| &all.names));
-        let recorded: foldhash::HashSet<(Owner<'_>, &str)> =
-            store.iter().chain(unread.iter()).map(|span| (Owner::of(span), span.name_text())).collect();
+        let unread = unread_names(store);
         let renamed = |(owner, name): (Owner<'_>, &str)| {
             let guessed = self.templates.of(name).map_or(name, String::as_str).to_owned();
             Renamed { shown: self.routes.name(owner, name).unwrap_or_else(|| guessed.clone()), guessed }
         };
-        recorded.into_iter().map(renamed).collect()
+        names_in(store).chain(names_in(&unread)).map(renamed).collect()
     }
 
     /// The same span names with the services of one side alone, since a reference may come from another namespace.
@@ -236,6 +259,18 @@ pub fn telling_names(store: &SpanStore) -> BTreeSet<Name> {
         telling.insert([span.service_text(), namespace, span.name_text(), &route].map(str::to_owned));
     }
     telling
+}
+
+/// A store with a span for each name in the synopsis of an excerpt.
+pub(crate) fn unread_names(store: &SpanStore) -> SpanStore {
+    store_of_names(store.synopsis().into_iter().flat_map(|all| &all.names))
+}
+
+impl Synopsis {
+    /// Whether a span declares a route for the concrete path in its name.
+    pub(crate) fn has_routes(&self) -> bool {
+        self.names.iter().any(|[.., route]| route.starts_with(SERVED_ROUTE) || route.starts_with(CALLED_ROUTE))
+    }
 }
 
 /// A store with a span for each name.

@@ -2,11 +2,12 @@
 //!
 //! A route that one span declares in `http.route` or `url.template` applies to all spans of its [`Owner`], on both sides of a
 //! comparison. Otherwise adding the attribute would look like a change of traffic. The user's list comes second.
+//! The exception is a path that all sides have, and for which no span declares a route: `/login` may be no `/{page}` at all.
 //!
 //! A route applies only if it matches the path segment by segment. So `/api/*` of a servlet, or the relative route of a mounted
 //! router, merges nothing.
 
-use crate::ids::{self, ID_PLACEHOLDER, IdStyles};
+use crate::ids::{self, ID_PLACEHOLDER, IdStyles, MANY_NAMES};
 use crate::semconv;
 use crate::store::spans::SpanTraits;
 use crate::store::{Any, Attribute, SpanKind, SpanStore, StoredSpan, Sym};
@@ -25,12 +26,15 @@ fn around_parameter(segment: &str) -> Option<[&str; 2]> {
     Some([&segment[..start], &segment[end + 1..]])
 }
 
-fn has_parameter(path: &str) -> bool {
+/// Whether a segment is a parameter.
+#[doc(hidden)]
+pub fn has_parameter(path: &str) -> bool {
     path.split('/').any(|segment| around_parameter(segment).is_some())
 }
 
-/// Django's routes have no leading slash, and many routers ignore a trailing one.
-fn matches(route: &str, path: &str) -> bool {
+/// Whether a path fits a route. Django's routes have no leading slash, and many routers ignore a trailing one.
+#[doc(hidden)]
+pub fn matches(route: &str, path: &str) -> bool {
     let [route, path] = [route, path].map(|text| text.trim_matches('/').split('/'));
     let fits = |(pattern, segment): (&str, &str)| match around_parameter(pattern) {
         Some([before, after]) => {
@@ -42,7 +46,8 @@ fn matches(route: &str, path: &str) -> bool {
 }
 
 /// Whether two routes differ at most in how they spell their parameters.
-fn is_same_route(one: &str, other: &str) -> bool {
+#[doc(hidden)]
+pub fn is_same_route(one: &str, other: &str) -> bool {
     has_parameter(one) && matches(one, other) && matches(other, one)
 }
 
@@ -58,6 +63,11 @@ fn concrete_path(name: &str) -> Option<(&str, &str)> {
     let word = name.split(' ').find(|word| word.starts_with('/'))?;
     let path = word.split(['?', '#']).next()?;
     (!has_parameter(path)).then_some((word, path))
+}
+
+/// The concrete path of a name without its numeric ids. A synopsis has a name for each of these, but not for each path.
+fn path_template(name: &str) -> Option<String> {
+    concrete_path(name).map(|(_, path)| ids::without_numeric_ids(path))
 }
 
 /// The name with a route in the place of its path. A route without parameters keeps the name.
@@ -80,13 +90,29 @@ impl<'a> Owner<'a> {
     }
 }
 
+/// The distinct names of a store, each after its owner.
+pub(super) fn names_in(store: &SpanStore) -> impl Iterator<Item = (Owner<'_>, &str)> {
+    let mut seen = HashSet::default();
+    let spans = store.iter().filter(move |span| seen.insert(RoutedNames::key(*span)));
+    spans.map(|span| (Owner::of(span), span.name_text()))
+}
+
+/// A recorded name, and the name that its route gives it.
+#[derive(Clone, Copy)]
+#[doc(hidden)]
+pub struct RoutedName<'a> {
+    pub service: &'a str,
+    pub recorded: &'a str,
+    pub routed: &'a str,
+}
+
 /// A span that declares a route for the concrete path in its name.
 pub(super) struct RecordedRoute<'a> {
     pub span: StoredSpan<'a>,
     pub route: &'a str,
 }
 
-/// One for each owner and route: that with the least name. O(names) if there are none; otherwise O(spans).
+/// One for each owner, route and [`path_template`]: that with the least name. O(names) if there are none; otherwise O(spans).
 pub(super) fn recorded_routes(store: &SpanStore) -> Vec<RecordedRoute<'_>> {
     let keys = store.keys(semconv::ROUTE);
     let names = store.traits.iter().map(|traits| traits.name).filter(|_| !keys.is_empty());
@@ -102,12 +128,13 @@ pub(super) fn recorded_routes(store: &SpanStore) -> Vec<RecordedRoute<'_>> {
             let route = if has_parameter(store.text(route)) { store.text(route) } else { path };
             // Some libraries record the concrete path as the route.
             if has_parameter(route) || ids::template(route, IdStyles::Numeric).is_none() {
-                let example: &mut StoredSpan<'_> = examples.entry((Owner::of(span), route)).or_insert(span);
+                let key = (Owner::of(span), route, ids::without_numeric_ids(path));
+                let example: &mut StoredSpan<'_> = examples.entry(key).or_insert(span);
                 *example = std::cmp::min_by_key(*example, span, |span| span.name_text());
             }
         }
     }
-    examples.into_iter().map(|((_, route), span)| RecordedRoute { span, route }).collect()
+    examples.into_iter().map(|((_, route, _), span)| RecordedRoute { span, route }).collect()
 }
 
 /// The routes that the spans of one owner declare.
@@ -133,18 +160,67 @@ pub(super) struct Routes {
     /// By service, and then by [`Owner::is_client`].
     recorded: BTreeMap<String, [Recorded; 2]>,
     pub listed: Vec<String>,
+    /// By service: the [`path_template`]s that fit a recorded route, but for which no span declares one.
+    undeclared: BTreeMap<String, BTreeSet<String>>,
+    /// By service: the recorded names that no route replaces.
+    kept: BTreeMap<String, BTreeSet<String>>,
 }
 
+/// A group of traces, and a store with the names of its unread spans.
+pub(super) type NamedSide<'a> = [&'a SpanStore; 2];
+
 impl Routes {
-    pub(super) fn recorded_in(stores: &[&SpanStore]) -> Self {
+    pub(super) fn recorded_in(sides: &[NamedSide<'_>]) -> Self {
         let mut routes = Self::default();
-        for RecordedRoute { span, route } in stores.iter().flat_map(|store| recorded_routes(store)) {
+        let mut declared = BTreeSet::new();
+        for RecordedRoute { span, route } in sides.iter().flatten().flat_map(|store| recorded_routes(store)) {
             let Owner { service, is_client } = Owner::of(span);
+            declared.extend(path_template(span.name_text()).map(|path| (service, path)));
             let own = &mut routes.recorded.entry(service.to_owned()).or_default()[usize::from(is_client)];
             if has_parameter(route) { &mut own.with_parameters } else { &mut own.literal }.insert(route.to_owned());
         }
         routes.recorded.retain(|_, owners| owners.iter().any(|own| !own.with_parameters.is_empty()));
+        if routes.is_empty() {
+            return routes;
+        }
+
+        let paths = sides.iter().map(|side| routes.paths_in(*side));
+        let shared = paths.reduce(|all, paths| &all & &paths).unwrap_or_default();
+        for (service, path) in &shared - &declared {
+            routes.undeclared.entry(service.to_owned()).or_default().insert(path);
+        }
         routes
+    }
+
+    /// The [`path_template`]s in the services that declare routes, each after its service.
+    fn paths_in<'a>(&self, side: NamedSide<'a>) -> BTreeSet<(&'a str, String)> {
+        let names = side.into_iter().flat_map(names_in).filter(|(owner, _)| self.recorded.contains_key(owner.service));
+        names.filter_map(|(owner, name)| Some((owner.service, path_template(name)?))).collect()
+    }
+
+    /// Guesses that many undeclared paths of one route are its ids. A single group of traces can't show which of them recur,
+    /// and the attribute may have been added halfway through it.
+    pub(super) fn adopt_many_paths(&mut self) {
+        for (service, paths) in &mut self.undeclared {
+            for owner in &self.recorded[service] {
+                let mut by_route: BTreeMap<&String, usize> = BTreeMap::new();
+                paths
+                    .iter()
+                    .filter_map(|path| owner.route(path))
+                    .for_each(|route| *by_route.entry(route).or_default() += 1);
+                paths.retain(|path| owner.route(path).is_none_or(|route| by_route[route] < MANY_NAMES));
+            }
+        }
+    }
+
+    /// Exempts the names of a side for which `keeps` is true.
+    pub(super) fn keep(&mut self, side: NamedSide<'_>, keeps: impl Fn(RoutedName<'_>) -> bool) {
+        for (owner, recorded) in side.into_iter().flat_map(names_in) {
+            let routed = self.name(owner, recorded).filter(|routed| routed != recorded);
+            if routed.is_some_and(|routed| keeps(RoutedName { service: owner.service, recorded, routed: &routed })) {
+                self.kept.entry(owner.service.to_owned()).or_default().insert(recorded.to_owned());
+            }
+        }
     }
 
     pub(super) fn is_empty(&self) -> bool {
@@ -153,7 +229,14 @@ impl Routes {
 
     fn route(&self, owner: Owner<'_>, name: &str) -> Option<&String> {
         let (_, path) = concrete_path(name)?;
+        if self.kept.get(owner.service).is_some_and(|names| names.contains(name)) {
+            return None;
+        }
+
+        let undeclared = self.undeclared.get(owner.service);
         let recorded = self.recorded.get(owner.service).and_then(|all| all[usize::from(owner.is_client)].route(path));
+        let recorded =
+            recorded.filter(|_| undeclared.is_none_or(|paths| !paths.contains(&ids::without_numeric_ids(path))));
         recorded.or_else(|| self.listed.iter().find(|route| matches(route, path)))
     }
 

@@ -2,9 +2,10 @@
 
 use super::behavior::{Fate, Query, Statement, Step, Steps};
 use super::describe::{Describer, Version, shared_transactions, tally, word};
-use super::{TestRuns, Visit, is_of_version_2, shows_boundaries};
+use super::{TestRun, TestRuns, Visit, is_of_version_2, shows_boundaries};
 use crate::calls::{Databases, Failures, Family};
 use crate::causal::span_ref;
+use crate::compare::structure::aliases::FileNames;
 use crate::compare::structure::earlier::{IN_TEST_TRANSACTION, newly_visible};
 use crate::compare::structure::names::{Names, Spelling, incomplete_traces, is_served, one_line};
 use crate::outcome::fingerprint;
@@ -55,6 +56,8 @@ struct Recorder<'a> {
     describer: Describer,
     names: Names<'a>,
     earlier_names: Names<'a>,
+    /// The names that the file has for the test of the current request.
+    file: FileNames,
     in_test_transaction: AttributeNames,
     unflushed: AttributeNames,
     places: CodePlaces,
@@ -81,15 +84,24 @@ impl TestRuns {
 
         let has_version_2 = self.tests_of_version_2() > 0;
         let mut runs = Self::default();
+        let mut previous_test = None;
         let traces = family.by_trace().iter().map(|trace| trace.iter().map(|&span| store.span(span as usize)));
         for mut request in traces.flat_map(|spans| requests_of(spans, family)) {
             let Some(head) = request.head.filter(|head| is_served(*head)) else { continue };
             let drivers = unrecorded_drivers.text(head);
             runs.unrecorded_drivers.extend(drivers.iter().flat_map(|names| names.split(',')).map(one_line));
 
+            let test = tests.of(head);
+            if test != previous_test {
+                let known = test.as_ref().and_then(|test| self.tests.get(test)).filter(|run| !is_of_version_2(run));
+                recorder.file = known.map(names_in).unwrap_or_default();
+                previous_test.clone_from(&test);
+            }
+
             let mut visit = recorder.visit(head, &request, Version::Three);
-            let mut handler = recorder.names.of_handler(head).text.to_string();
-            let Some(test) = tests.of(head) else {
+            let handler = recorder.names.of_handler(head).text;
+            let mut handler = recorder.file.spelling(&handler, &handler).to_owned();
+            let Some(test) = test else {
                 runs.unnamed += 1;
                 let was_hidden = has_version_2 && request.spans.iter().any(|span| is_newly_visible[span.index()]);
                 runs.has_unnamed_sql |= visit.behavior.has_sql() && !was_hidden;
@@ -130,6 +142,11 @@ impl TestRuns {
     }
 }
 
+/// The names of its handlers and their calls.
+fn names_in(run: &TestRun) -> FileNames {
+    run.keys().cloned().chain(run.values().flatten().flat_map(contents)).collect()
+}
+
 /// The names of its statements and locks.
 fn contents(visit: &Visit) -> BTreeSet<String> {
     let locks = visit.behavior.steps().filter(|step| step.guard.lock.is_some());
@@ -151,6 +168,7 @@ impl<'a> Recorder<'a> {
             describer: Describer::new(store),
             names: Names::new(store, family, Spelling::Present),
             earlier_names: Names::new(store, family, Spelling::Earlier),
+            file: FileNames::default(),
             in_test_transaction: AttributeNames::new(store, &[IN_TEST_TRANSACTION]),
             unflushed: AttributeNames::new(store, &["causet.db.unflushed"]),
             places: CodePlaces::new(store),
@@ -202,7 +220,9 @@ impl<'a> Recorder<'a> {
             if !names.is_call(span) || self.databases.is_named_by(span) {
                 return None;
             }
-            let statement = Arc::new(Statement { name: word(&names.of_call(span).text), ..Statement::default() });
+            let name = word(&names.of_call(span).text);
+            let statement =
+                Arc::new(Statement { name: self.file.spelling(&name, &name).to_owned(), ..Statement::default() });
             let fails = span.has_failed() && version != Version::Two;
             Some(Step { query: Query { statement, ..Query::default() }, fails, ..Step::default() })
         }))
