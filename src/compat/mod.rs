@@ -231,7 +231,7 @@ pub mod node {
 /// The report as plain data: verdicts, findings, counterexamples.
 pub mod outcome {
     pub use causet_report::compat::{
-        Analysis, Bottleneck, Expectation, Finding, FullReport, Gap, Gate, Report, Tables,
+        Analysis, Bottleneck, Expectation, Finding, FullReport, Gap, Gate, Report, Tables, Waterfall, WaterfallRow,
     };
     pub use causet_report::outcome::{
         Answer, Aspect, CallChange, CallStats, CausalSummary, Certainty, ChangeKind, Changes, CheckResult,
@@ -247,8 +247,8 @@ pub mod outcome {
         ShownTrace, ShrunkRun, Simulation, Skip, Skipped, SlowTrace, SpanEvent, SpanRef, Speedup, StableLatencies,
         Step, StoryLine, Summary, Sweep, SweepRow, TestChange, TestChangeKind, TimeWindow, TimedEvent, Timeline,
         TraceGroup, UnexaminedStatement, Unjudged, Unknown, UnreadField, UnreadKind, Value, ValueHolder,
-        ViolatingOperation, Violation, Warning, Waterfall, WaterfallLink, WaterfallRow, Why, WhyBasis, WhyStep,
-        distinct, fingerprint, nearest_to_marks, path_from,
+        ViolatingOperation, Violation, Warning, WaterfallLink, Why, WhyBasis, WhyStep, distinct, fingerprint,
+        nearest_to_marks, path_from,
     };
     pub use causet_report::outcome::{Conclusion, DiskChange, LogLine, ViolationPeriod};
     pub use causet_report::outcome::{MatchingTrace, SelectionValue};
@@ -271,7 +271,7 @@ pub mod outcome {
 
 /// An overview of some traces: the tables that `analyze` shows.
 pub mod overview {
-    use causet_report::compat::Analysis;
+    use causet_report::compat::{Analysis, Waterfall};
     use causet_traces::causal::CausalOutline;
     use causet_traces::store::{SpanStore, StoredSpan};
 
@@ -286,6 +286,11 @@ pub mod overview {
     /// the causal order are those of the whole store. O(n log n).
     pub fn overview_of(store: &SpanStore, graph: &CausalOutline, asked: &dyn Fn(StoredSpan<'_>) -> bool) -> Analysis {
         causet_analyses::overview::overview_of(store, graph, asked).into()
+    }
+
+    /// The waterfall of a store that has one trace. O(n log n).
+    pub fn waterfall(store: &SpanStore, graph: &CausalOutline, links: LinksOfTrace) -> Waterfall {
+        causet_analyses::overview::waterfall(store, graph, links).into()
     }
 }
 

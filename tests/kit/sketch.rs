@@ -22,6 +22,8 @@ pub struct Sketch {
     pub end: u64,
     pub state: &'static str,
     pub attributes: Vec<(&'static str, Value)>,
+    /// The trace and the id of each linked span.
+    pub links: Vec<(u64, u64)>,
 }
 
 impl Sketch {
@@ -32,6 +34,11 @@ impl Sketch {
 
     pub fn below(self, parent: &Self) -> Self {
         Self { trace: parent.trace, parent: parent.id, ..self }
+    }
+
+    pub fn linked_to(mut self, other: &Self) -> Self {
+        self.links.push((other.trace, other.id));
+        self
     }
 
     pub fn of(self, service: &'static str, kind: u8) -> Self {
@@ -50,7 +57,7 @@ impl Sketch {
         let mut resource = vec![("service.name", json!(self.service))];
         resource.extend(is_node.then(|| ("telemetry.sdk.language", json!("nodejs"))));
 
-        let span = json!({
+        let mut span = json!({
             "traceId": format!("{:032x}", self.trace),
             "spanId": format!("{:016x}", self.id),
             "parentSpanId": if self.parent == 0 { String::new() } else { format!("{:016x}", self.parent) },
@@ -61,6 +68,11 @@ impl Sketch {
             "endTimeUnixNano": (origin + self.end).to_string(),
             "attributes": attributes(&self.attributes),
         });
+        if !self.links.is_empty() {
+            let link =
+                |(trace, id): &(u64, u64)| json!({"traceId": format!("{trace:032x}"), "spanId": format!("{id:016x}")});
+            span["links"] = self.links.iter().map(link).collect();
+        }
         otlp_line(&resource, &[span])
     }
 }

@@ -13,6 +13,11 @@ fn queues_late_work_and_routes() {
 }
 
 #[test]
+fn jobs_behind_links_and_clocks() {
+    run("jobs");
+}
+
+#[test]
 fn links_of_real_clusters() {
     run("links");
 }

@@ -40,6 +40,7 @@ mod kit;
 mod laws;
 mod levels;
 mod licenses;
+mod linked_jobs;
 mod logs;
 mod looking;
 mod losing;

@@ -46,6 +46,12 @@ impl Expression {
         !concerns_checks(&self.0)
     }
 
+    /// Whether its verdict rests on the jobs that continue a trace.
+    #[doc(hidden)]
+    pub fn follows_messages(&self) -> bool {
+        follows_messages(&self.0)
+    }
+
     /// Whether the findings of a rule can change its verdict.
     #[doc(hidden)]
     pub fn counts_findings(&self, rule: &str, is_informational: bool) -> bool {
@@ -81,6 +87,15 @@ fn counts_findings(node: &Node, rule: &str, is_informational: bool) -> bool {
             !is_informational || matches!(&arguments[..], [Node { kind: NodeKind::Text(named), .. }] if named == rule)
         }
         NodeKind::Call(..) | NodeKind::Text(_) | NodeKind::Number(..) => false,
+    }
+}
+
+fn follows_messages(node: &Node) -> bool {
+    match &node.kind {
+        NodeKind::Or(parts) | NodeKind::And(parts) => parts.iter().any(follows_messages),
+        NodeKind::Not(inner) | NodeKind::Compare(_, inner, _) => follows_messages(inner),
+        _ if name_of(node).starts_with("trace_duration.") => true,
+        _ => KeyedRule::parse(node).is_ok_and(|rule| rule.is_some_and(|rule| rule.follows_messages())),
     }
 }
 

@@ -27,6 +27,7 @@ pub mod rules;
 mod subject;
 pub mod suppress;
 mod tally;
+mod trace_duration;
 
 pub use causet_traces::conditions::syntax;
 #[doc(hidden)]

@@ -5,10 +5,11 @@ use super::limit::{Limit, Unit};
 use super::per_trace::PerTrace;
 use super::subject::{Observed, arguments, selection};
 use super::tally::{Count, Examples, Numbers, Rate};
+use super::trace_duration::{trace_durations, without_jobs};
 use super::{attributes, requests};
 use crate::calls::{Family, Sampling};
 use crate::conditions::syntax::{Node, NodeKind, Operator, SyntaxError};
-use crate::conditions::{Condition, Name, Names, condition, trace_periods};
+use crate::conditions::{Condition, Name, Names, condition};
 use crate::registry::suggest;
 use crate::statistics::weighted_quantile;
 use crate::store::{SpanStore, StoredSpan};
@@ -115,7 +116,7 @@ pub(super) fn gather(
         _ if name.starts_with("attribute.") => Seen::Numbers(attributes::gather(call, limit, subject, names)?),
         _ if name.starts_with("trace_duration.") => {
             let selection = selection(call, arguments, names)?;
-            Seen::Numbers(trace_durations(limit, (!arguments.is_empty()).then_some(&selection), subject))
+            Seen::Numbers(whole_traces(limit, (!arguments.is_empty()).then_some(&selection), subject))
         }
         _ => calls(limit, (&selection(call, arguments, names)?, arguments.is_empty()), subject, undecided),
     })
@@ -159,20 +160,17 @@ fn calls(
 }
 
 /// For `trace_duration.…` of the traces whose root span meets a condition, or of all but idle polls.
-fn trace_durations(limit: &Limit, condition: Option<&Condition>, subject: &Observed<'_>) -> Numbers {
+fn whole_traces(limit: &Limit, condition: Option<&Condition>, subject: &Observed<'_>) -> Numbers {
     let (store, family) = (subject.store, subject.family);
-    let (periods, polls) = (trace_periods(store), family.idle_polls(store));
+    let (durations, polls) = (trace_durations(store, family), family.idle_polls(store));
     let is_chosen = |root: &StoredSpan<'_>| condition.map_or(!polls[root.trace()], |of| of.meets(store, *root));
-    let roots: Vec<StoredSpan<'_>> = family.requests(store).filter(is_chosen).collect();
+    let roots = without_jobs(family, family.requests(store).filter(is_chosen).collect());
 
-    // A trace with a span that has not ended may take any time longer.
-    let is_open = |root: &StoredSpan<'_>| {
-        family.by_trace().of(root.trace() as u32).iter().any(|span| !store.span(*span as usize).is_timed())
-    };
+    let is_open = |root: &StoredSpan<'_>| durations[root.trace()].is_open;
     let unseen = subject.unseen(condition.unwrap_or(&Condition::All(Vec::new())))
         + subject.count_open(roots.iter().copied().filter(is_open));
 
-    let duration = |root: &StoredSpan<'_>| periods[root.trace()].as_ref().map(|of| (of.end - of.start, root.index()));
+    let duration = |root: &StoredSpan<'_>| Some((durations[root.trace()].ns()?, root.index()));
     let polls = if condition.is_none() { family.busy_polls(store) } else { Vec::new() };
     numbers(limit, store, roots.iter().filter_map(duration).collect(), polls, unseen)
 }

@@ -115,6 +115,12 @@ fn time_of_trace(analysis: &Analysis) -> Option<String> {
     Some(format!("{request} {verb} {}{other_duration}; critical path: {}", duration(*root_ns), steps.join(", ")))
 }
 
+/// The path of the response time, if later work makes the critical path of the trace another one.
+pub(crate) fn response_path(trace: &Waterfall) -> Option<String> {
+    let steps: Vec<String> = greatest(&trace.response_path, |step| step.share).iter().map(path_step).collect();
+    (!steps.is_empty()).then(|| format!("Response time {}: {}", duration(trace.root_ns), steps.join(", ")))
+}
+
 fn path_step(PathStep { span, self_ns, share }: &PathStep) -> String {
     format!("{} {} ({})", percent(*share), label(&span.service, &span.operation), duration(*self_ns))
 }

@@ -84,7 +84,10 @@ pub(in crate::cli) fn run(args: &Arguments, global: &Global) -> Result<u8, Strin
         let mut report =
             pipeline::analyze_paths(&inputs, &args.reference, &options, &|report| known.replace(report), &context)?;
         if shows_attributes {
-            report.span_attributes = context.exhibited_attributes(global.verbose > 1);
+            // These include the spans of linked jobs, which only the HTML report shows.
+            let mut attributes = context.exhibited_attributes(global.verbose > 1);
+            let rows = report.analysis.trace.iter().flat_map(|trace| &trace.rows);
+            report.span_attributes = rows.filter_map(|row| attributes.remove_entry(&row.span.span_id)).collect();
         }
         report.next = next(args, &report);
         rows::limit_merged(&mut report, args.reporting.limit);

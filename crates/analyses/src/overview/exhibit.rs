@@ -1,8 +1,8 @@
 //! Chooses the traces that the `html` page shows, and copies them with their attributes, events and critical paths.
 
 use super::extent;
+use super::linked::LinkedTrace;
 use super::nodes::Nodes;
-use crate::calls::waiting::aligned;
 use crate::calls::{Failures, Family, raised_at};
 use crate::latency::{TracePath, self_times};
 use crate::outcome::{CallChange, ExceptionGroup, Exhibits, Glance, Pairs, Report, ShownSpan, ShownTrace};
@@ -168,20 +168,22 @@ impl Copier<'_> {
 
     fn trace(&mut self, trace: usize, resources: &mut Vec<Pairs>, statuses: &mut String) -> ShownTrace {
         let (store, family) = (self.store, self.family);
-        let all = aligned(store, family, family.by_trace().of(trace as u32));
+        let linked = LinkedTrace::new(store, family, trace, SPANS);
+        let all = &linked.spans;
         let (start, end) = extent(all.iter().copied());
         let mut critical: BTreeMap<usize, Vec<(u64, u64)>> = BTreeMap::new();
-        let path = family.roots()[trace].map(|root| TracePath::new(store, family, store.span(root as usize)));
+        let path = family.roots()[trace]
+            .map(|root| TracePath::through_links(store, family, store.span(root as usize), all, &linked.senders));
         for segment in path.unwrap_or_default().segments {
             critical.entry(segment.span).or_default().push((segment.from, segment.to));
         }
-        let kept = self.telling(&all, &critical);
+        let kept = self.telling(&linked, &critical);
         let by_start = |spans: &mut Vec<(usize, u32)>| {
             spans.order_by_number(|&(span, _)| {
                 Reverse((store.span(span).start().saturating_add_signed(kept[&span]), span))
             });
         };
-        let mut todo: Vec<_> = kept.keys().filter(|span| family.parent(**span).is_none()).map(|at| (*at, 0)).collect();
+        let mut todo: Vec<_> = kept.keys().filter(|span| linked.parent(**span).is_none()).map(|at| (*at, 0)).collect();
         by_start(&mut todo);
         let (mut spans, before) = (Vec::with_capacity(kept.len()), self.bytes);
         while let Some((at, depth)) = todo.pop() {
@@ -189,9 +191,16 @@ impl Copier<'_> {
             let mut span = self.span(store.span(at), since, self.bytes - before < TRACE_BYTES);
             let intervals = critical.get(&at).into_iter().flatten();
             span.critical = intervals.take(SPANS).map(|&(from, to)| (since(from), since(to))).collect();
-            let children = family.children(at).iter().map(|child| (*child as usize, depth + 1));
+            let all_children = linked.children(store.span(at), trace);
+            let children = all_children.iter().map(|child| (*child, depth + 1));
             let mut children: Vec<_> = children.filter(|(child, _)| kept.contains_key(child)).collect();
-            span.notes.extend(missing(family.children(at).len() - children.len(), "children"));
+            span.notes.extend(missing(all_children.len() - children.len(), "children"));
+            if linked.senders.contains_key(&at) {
+                span.notes.push(format!("it runs in the linked trace {:032x}", store.span(at).trace_id()));
+            }
+            if linked.cut.contains(&at) {
+                span.notes.push("further linked jobs are omitted: the trace is too large".to_owned());
+            }
             by_start(&mut children);
             todo.extend(children);
             statuses.push_str(&store.span(at).status().id()[..1]);
@@ -216,11 +225,8 @@ impl Copier<'_> {
 
     /// The spans to show, with their offsets: those that are named, that failed or take much of the critical path, each
     /// with its ancestors; then those nearest to the root.
-    fn telling(
-        &self,
-        all: &[(StoredSpan<'_>, i64)],
-        critical: &BTreeMap<usize, Vec<(u64, u64)>>,
-    ) -> BTreeMap<usize, i64> {
+    fn telling(&self, linked: &LinkedTrace<'_>, critical: &BTreeMap<usize, Vec<(u64, u64)>>) -> BTreeMap<usize, i64> {
+        let all = &linked.spans;
         let time = |span: usize| critical.get(&span).into_iter().flatten().map(|(from, to)| to - from).sum::<u64>();
         let mut spans: Vec<StoredSpan<'_>> = all.iter().map(|(span, _)| *span).collect();
         let is_marked = |span: &StoredSpan<'_>| self.marked.contains(&span.id());
@@ -229,7 +235,7 @@ impl Copier<'_> {
         let nearest = all.iter().map(|(span, _)| span.index());
         for span in spans.iter().take(SPANS / 4).map(|span| span.index()).chain(nearest.take(SPANS)) {
             let room = SPANS - kept.len();
-            let ancestors = std::iter::successors(Some(span), |at| self.family.parent(*at));
+            let ancestors = std::iter::successors(Some(span), |at| linked.parent(*at));
             let lacking: Vec<usize> = ancestors.take_while(|at| !kept.contains(at)).take(room + 1).collect();
             if lacking.len() <= room {
                 kept.extend(lacking);

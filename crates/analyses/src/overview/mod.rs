@@ -2,6 +2,7 @@
 
 mod diagrams;
 mod exhibit;
+mod linked;
 mod nodes;
 mod timeline;
 mod waterfall;
@@ -13,7 +14,10 @@ pub use exhibit::{Choice, exhibit_traces};
 pub use timeline::timeline;
 pub use waterfall::{LinksOfTrace, links_of_trace, missing_links, waterfall};
 #[doc(hidden)]
-pub use waterfall::{span_events, span_nodes};
+pub use {
+    linked::with_linked_jobs,
+    waterfall::{span_events, span_nodes},
+};
 
 use crate::calls::waiting::aligned;
 use crate::calls::{Call, Failures, Family, Gap, Operation, Sampling, ServiceCalls, ServiceGraph};

@@ -70,12 +70,11 @@ pub fn missing_links(store: &SpanStore, asked: impl Fn(StoredSpan<'_>) -> bool) 
 pub fn waterfall(store: &SpanStore, graph: &CausalOutline, mut links: LinksOfTrace) -> Waterfall {
     let failures = Failures::new(store);
     let selves = graph.self_times(store);
-    let mut critical: Vec<Vec<(u64, u64)>> = vec![Vec::new(); store.len()];
     let root = graph.family().requests(store).next().map(StoredSpan::index);
     let path = root.map(|root| TracePath::new(store, graph.family(), store.span(root))).unwrap_or_default();
-    for segment in &path.segments {
-        critical[segment.span].push((segment.from, segment.to));
-    }
+    let response = root.map(|root| TracePath::of_response(store, graph.family(), store.span(root))).unwrap_or_default();
+    let mut critical = intervals(store, &path);
+    let mut response_critical = intervals(store, &response);
     let ids: HashSet<SpanId> = store.iter().map(|span| span.id()).collect();
     let mut aligned = aligned(store, graph.family(), graph.family().by_trace().items());
     aligned.order_by_number(|(span, _)| span.index());
@@ -96,6 +95,7 @@ pub fn waterfall(store: &SpanStore, graph: &CausalOutline, mut links: LinksOfTra
             self_ns: selves[at],
             critical_ns: critical[at].iter().map(|(from, to)| to - from).sum(),
             critical: std::mem::take(&mut critical[at]),
+            response_critical: Some(std::mem::take(&mut response_critical[at])),
             error: span.has_failed(),
             message: if span.has_failed() {
                 let reason = failures.reason(span);
@@ -118,7 +118,18 @@ pub fn waterfall(store: &SpanStore, graph: &CausalOutline, mut links: LinksOfTra
         errors: rows.iter().filter(|row| row.error).count() as u64,
         rows,
         critical_path: path_steps(store, graph.family(), &path),
+        response_path: match path.segments == response.segments {
+            true => Vec::new(),
+            false => path_steps(store, graph.family(), &response),
+        },
     }
+}
+
+/// By span: the start and end of its intervals on a path.
+fn intervals(store: &SpanStore, path: &TracePath) -> Vec<Vec<(u64, u64)>> {
+    let mut by_span = vec![Vec::new(); store.len()];
+    path.segments.iter().for_each(|segment| by_span[segment.span].push((segment.from, segment.to)));
+    by_span
 }
 
 /// The events of the spans of a store that has one trace, by span id and in order of time.

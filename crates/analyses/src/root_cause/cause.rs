@@ -109,6 +109,10 @@ pub(crate) enum Remark {
     OtherErrorsOmitted,
     /// Most late messages had been handled before. Some libraries record no error for the attempt that failed.
     Redelivered,
+    /// Every message waited at least this long, which the clocks of its two ends would also explain.
+    WaitOrOffset {
+        ns: u64,
+    },
 
     InnerSpan(String),
     FailedInnerSpan(String),

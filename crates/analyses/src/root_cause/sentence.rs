@@ -247,6 +247,9 @@ fn remark(remark: &Remark, story: &Story<'_>) -> String {
             format!("; new load{source}{operation} takes {:.0} % of its time", 100.0 * share)
         }
 
+        Remark::WaitOrOffset { ns } => {
+            format!("; {} of it is constant, and is either a wait or a clock offset", show_duration(*ns))
+        }
         Remark::Redelivered => {
             "; most late ones follow another run for the same send, like retries after a pause".to_owned()
         }

@@ -6,6 +6,7 @@
 use super::packed::{Sighting, SpanKey};
 use super::rule::Demand;
 use crate::causal::before::{ClockOrder, Elapsed, Finished, Moment};
+use crate::causal::lags::ClockLags;
 use crate::precedence::FirstToFinish;
 use causet_checkers::order::Sort;
 use std::collections::{BTreeMap, BTreeSet};
@@ -37,6 +38,7 @@ pub(super) struct KeySpans<'a> {
     pub subjects: &'a [Sighting],
     pub partners: &'a [Sighting],
     pub clocks: &'a ClockOrder,
+    pub lags: &'a ClockLags,
     /// The end of the recording.
     pub last: Moment,
     /// See `Sightings::lead_in_end_ns`.
@@ -112,7 +114,13 @@ impl<'a> KeySpans<'a> {
     }
 
     fn delay(&self, cause: &Sighting, effect: &Sighting) -> Elapsed {
-        self.clocks.elapsed(cause.moments.start, effect.moments.start)
+        self.lags.elapsed(self.clocks, cause.moments.start, effect.moments.start)
+    }
+
+    /// Whether the clocks show that `effect` starts after `cause`. One that is behind may be more so than is proven.
+    fn is_later(&self, modality: Modality, cause: &Sighting, effect: &Sighting) -> bool {
+        let is_behind = || self.lags.behind(effect.moments.start.clock, cause.moments.start.clock) > 0;
+        modality.at_least(self.delay(cause, effect), 0) || modality == Modality::Possibly && is_behind()
     }
 
     /// Groups of spans whose starts, and whose finishes, have one clock and one resolution; each in the order of its starts.
@@ -139,18 +147,19 @@ impl<'a> KeySpans<'a> {
         for span in self.subjects {
             let [certain, possible] = MODALITIES.map(|modality| {
                 let by_clocks = lanes.iter().map(|lane| {
-                    let later = &lane[lane.partition_point(|other| !modality.at_least(self.delay(span, other), 0))..];
+                    let later = &lane[lane.partition_point(|other| !self.is_later(modality, span, other))..];
                     later.partition_point(|other| modality.at_most(self.delay(span, other), within))
                 });
-                let caused = effects.get(&span.id()).into_iter().flatten().map(|effect| self.delay(span, effect));
-                let only_caused =
-                    caused.filter(|delay| !modality.at_least(*delay, 0) && modality.at_most(*delay, within));
+                let caused = effects.get(&span.id()).into_iter().flatten();
+                let only_caused = caused.filter(|effect| {
+                    !self.is_later(modality, span, effect) && modality.at_most(self.delay(span, effect), within)
+                });
                 let has_itself = partner_ids.contains(&span.id()) && modality.at_least(self.delay(span, span), 0);
                 (by_clocks.sum::<usize>() + only_caused.count()).saturating_sub(usize::from(has_itself))
             });
 
             let wanted = times.map_or(1..=usize::MAX, |times| times..=times);
-            let is_due = self.clocks.elapsed(span.moments.start, self.last).least >= within;
+            let is_due = self.lags.elapsed(self.clocks, span.moments.start, self.last).least >= within;
             let is_met = wanted.contains(&certain) && wanted.contains(&possible);
             let may_repeat = times.is_some() && within != i128::MAX && !is_due;
             let trouble = match () {

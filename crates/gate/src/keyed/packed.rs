@@ -22,6 +22,7 @@ pub(super) struct SpanKey {
     pub span_id: u64,
 }
 
+#[derive(Clone)]
 pub(super) struct Sighting {
     pub span_id: u64,
     pub service: Arc<str>,

@@ -27,6 +27,11 @@ pub(crate) struct KeyedRule<'a> {
 }
 
 impl<'a> KeyedRule<'a> {
+    /// Whether its key is a trace with the jobs that continue it.
+    pub(crate) fn follows_messages(&self) -> bool {
+        matches!(self.demand, Demand::LeadsTo { .. }) && self.by.is_empty()
+    }
+
     /// `None` if the call is no rule by key.
     pub(crate) fn parse(call: &'a Node) -> Result<Option<Self>, SyntaxError> {
         let name = name_of(call);

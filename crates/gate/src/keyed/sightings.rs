@@ -2,8 +2,9 @@
 
 use super::packed::{KeySightings, PackedSightings, Sighting, SpanKey};
 use super::rule::{Demand, KeyedRule};
-use crate::calls::Family;
+use crate::calls::{Call, Family, JobOrigins};
 use crate::causal::before::{ClockEvidence, Moment, SpanTimes};
+use crate::causal::lags::LagEvidence;
 use crate::conditions::syntax::{Node, NodeKind, SyntaxError};
 use crate::conditions::{Condition, Names, attribute, condition};
 use crate::formats::json_value;
@@ -12,7 +13,8 @@ use crate::tally::Count;
 use causet_checkers::history::Value;
 use causet_traces::statements::Statements;
 use causet_traces::transactions::StatementSpans;
-use foldhash::HashMap;
+use foldhash::{HashMap, HashSet};
+use std::collections::BTreeMap;
 use std::sync::Arc;
 
 /// The spans that meet one condition.
@@ -21,6 +23,8 @@ pub(super) struct Side {
     pub by_key: PackedSightings,
     /// Those that lack a key, a number or a time, and those that may or may not meet it.
     pub unplaced: Count,
+    /// Whether some are at the end of a chain of jobs that is too long to follow.
+    pub has_long_chain: bool,
 }
 
 #[derive(Default)]
@@ -28,6 +32,8 @@ pub(crate) struct Sightings {
     pub(super) subjects: Side,
     pub(super) partners: Side,
     pub(super) clocks: ClockEvidence,
+    /// Only for a deadline.
+    pub(super) lags: LagEvidence,
     /// The first start of any span.
     first_ns: Option<u64>,
     /// The last moment of any span.
@@ -67,6 +73,10 @@ impl Sightings {
 
         found.has_columns = reader.has_columns;
         found.clocks = reader.times.evidence();
+        if matches!(rule.demand, Demand::LeadsTo { .. }) {
+            let calls = Call::all(store, family).chain(family.linked_messages(store));
+            found.lags = LagEvidence::of(calls, family, &reader.times);
+        }
         found.first_ns = store.iter().map(StoredSpan::start).filter(|start| *start > 0).min();
         found.last = store
             .iter()
@@ -88,14 +98,21 @@ impl Sightings {
     pub(crate) fn merge(&mut self, other: Self) {
         for (ours, theirs) in [(&mut self.subjects, other.subjects), (&mut self.partners, other.partners)] {
             ours.unplaced.merge(theirs.unplaced);
+            ours.has_long_chain |= theirs.has_long_chain;
             ours.by_key.merge(theirs.by_key);
         }
         self.clocks.merge(other.clocks);
+        self.lags.merge(other.lags);
         self.first_ns = self.first_ns.into_iter().chain(other.first_ns).min();
         self.last = std::cmp::max_by_key(self.last, other.last, |end| (end.earliest, end.clock));
         self.has_columns |= other.has_columns;
         self.absent_name = self.absent_name.take().or(other.absent_name);
     }
+}
+
+/// The key of a rule without `by`.
+fn trace_key(trace_id: u128) -> Vec<String> {
+    vec![format!("{trace_id:032x}")]
 }
 
 /// Elsewhere an unknown name is an error. But a compensation that never runs is the very fault that a rule looks for.
@@ -147,12 +164,40 @@ impl<'a> Reader<'a> {
             }
             let answer = answer.filter(|_| !(self.needs_commit && self.transactions.is_uncommitted(span)));
             match answer.and(self.key(span)).zip(self.sighting(span, ancestors.as_deref())) {
-                Some((key, sighting)) => side.by_key.add(&key, &sighting),
+                Some((key, sighting)) => {
+                    side.by_key.add(&key, &sighting);
+                    if let Some(ancestors) = ancestors.as_deref().filter(|_| self.rule.follows_messages()) {
+                        self.add_to_origins(span, &sighting, ancestors, &mut side);
+                    }
+                }
                 None => unplaced.push(span.index()),
             }
         }
         side.unplaced = Count::of(store, &unplaced, 0, 0);
         side
+    }
+
+    /// A B in a linked job also counts for each trace that led to that job.
+    fn add_to_origins(&self, span: StoredSpan<'_>, sighting: &Sighting, ancestors: &[u64], side: &mut Side) {
+        let Some(jobs) = self.family.continuations(self.store) else { return };
+        let Some(job) = jobs.job_of(span.index() as u32) else { return };
+        let origins = jobs.preceding(job, JobOrigins::MAX_MESSAGES, &mut HashSet::default());
+        side.has_long_chain |= origins.is_cut;
+
+        let mut causes: BTreeMap<u128, Vec<SpanKey>> = BTreeMap::new();
+        let senders = origins.senders.iter().map(|sender| self.store.span(*sender as usize));
+        for sender in senders.filter(|sender| sender.trace() != span.trace()) {
+            let trace_id = sender.trace_id();
+            let ids = [sender.id(), ancestors[sender.index()]].into_iter().filter(|id| *id != 0);
+            causes.entry(trace_id).or_default().extend(ids.map(|span_id| SpanKey { trace_id, span_id }));
+        }
+
+        let bare = Sighting { causes: Box::default(), ..sighting.clone() };
+        for (trace_id, mut causes) in causes {
+            causes.sort_unstable();
+            causes.dedup();
+            side.by_key.add(&trace_key(trace_id), &Sighting { causes: causes.into(), ..bare.clone() });
+        }
     }
 
     /// By span: the id of its nearest ancestor that meets a condition, or 0.
@@ -195,7 +240,7 @@ impl<'a> Reader<'a> {
     fn key(&mut self, span: StoredSpan<'_>) -> Option<Vec<String>> {
         let rule = self.rule;
         if rule.by.is_empty() {
-            return Some(vec![format!("{:032x}", span.trace_id())]);
+            return Some(trace_key(span.trace_id()));
         }
         rule.by.iter().map(|part| self.field(span, part)).collect()
     }

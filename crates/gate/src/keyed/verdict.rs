@@ -5,10 +5,11 @@ use super::packed::{KeySightings, Sighting};
 use super::rule::{Demand, KeyedRule};
 use super::sightings::{Side, Sightings};
 use super::timeline::KeyTimeline;
+use crate::calls::JobOrigins;
 use crate::conditions::syntax::SyntaxError;
 use crate::outcome::Answer;
 use crate::subject::Evaluation;
-use crate::units::{counted, show_limit};
+use crate::units::{counted, show_duration, show_limit};
 use std::collections::BTreeMap;
 
 /// What is known about the traces as a whole.
@@ -50,9 +51,10 @@ pub(crate) fn judged(
     }
 
     let clocks = seen.clocks.order(rule.clock_uncertainty);
+    let lags = &seen.lags.lags(&seen.clocks);
     let lead_in_end_ns = seen.lead_in_end_ns();
     let mut counts: BTreeMap<Trouble, usize> = BTreeMap::new();
-    let frame = KeySpans { subjects: &[], partners: &[], clocks: &clocks, last: seen.last, lead_in_end_ns };
+    let frame = KeySpans { subjects: &[], partners: &[], clocks: &clocks, lags, last: seen.last, lead_in_end_ns };
     let mut cases = seen.subjects.by_key.each_key().map(|KeySightings { key, spans }| KeyCase {
         partners: seen.partners.by_key.of_key(&key),
         subjects: spans,
@@ -87,6 +89,12 @@ pub(crate) fn judged(
         .filter(|_| trouble != Trouble::Conflict);
     let answer = if trouble >= Trouble::Lacking && excuse.is_none() { Answer::Violated } else { Answer::Unknown };
     parts.extend(excuse.map(|excuse| format!("but {excuse}")));
+
+    let lag = |partner: &Sighting| lags.behind(partner.moments.start.clock, breach.span.moments.start.clock);
+    if let Some(partner) = example.partners.iter().max_by_key(|partner| lag(partner)).filter(|of| lag(of) > 0) {
+        let (service, behind) = (&partner.service, show_duration(lag(partner)));
+        parts.push(format!("this allows for the clock of {service}, which is at least {behind} behind"));
+    }
 
     let timeline = KeyTimeline::new(&spans, breach);
     let uses_times = !matches!(rule.demand, Demand::Unique);
@@ -135,6 +143,9 @@ impl Recording<'_> {
 }
 
 fn unplaced(rule: &KeyedRule<'_>, side: &Side) -> Option<String> {
+    if side.has_long_chain {
+        return Some(format!("links are not followed through more than {} jobs in a row", JobOrigins::MAX_MESSAGES));
+    }
     let spans = counted(Some(side.unplaced.found).filter(|spans| *spans > 0)? as u64, "span");
     if rule.by.is_empty() {
         return Some(format!("a time, a commit or other data is missing in {spans}; narrow the condition"));

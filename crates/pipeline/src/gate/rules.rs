@@ -39,6 +39,10 @@ impl Rules for ConfiguredRules<'_> {
         self.plan.expectations.iter().any(|expectation| expectation.that.counts_findings(rule, is_informational))
     }
 
+    fn follows_messages(&self) -> bool {
+        self.plan.expectations.iter().any(|planned| planned.that.follows_messages())
+    }
+
     fn adjust(&self, findings: &mut [compat::Finding]) {
         let current = findings.iter().map(|finding| finding.fingerprint.clone()).collect();
         for finding in &mut *findings {

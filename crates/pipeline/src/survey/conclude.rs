@@ -40,6 +40,11 @@ pub(crate) trait Rules {
         false
     }
 
+    /// Whether an expectation rests on the jobs that continue a trace.
+    fn follows_messages(&self) -> bool {
+        false
+    }
+
     /// Gives ranked findings their configured names and severities, and leaves them ranked.
     fn adjust(&self, _findings: &mut [compat::Finding]) {}
 
@@ -78,6 +83,7 @@ impl Survey {
         conclusion.cover_detectors(report);
         let worst_case = conclusion.weigh_undecided_spans(report);
         conclusion.weigh_unread_fields(report);
+        conclusion.mention_loose_ends(report);
         worst_case
     }
 
@@ -250,6 +256,18 @@ impl Conclusion<'_> {
             None => self.context.note(&undecided),
         }
         worst_case
+    }
+
+    fn mention_loose_ends(&self, report: &mut Report) {
+        let loose_ends = self.survey.loose_ends;
+        let is_relevant = match self.policy.purpose {
+            Purpose::Gate => self.rules.follows_messages(),
+            // A selection of traces cuts links by itself.
+            Purpose::Analyze | Purpose::Diff => loose_ends.has_links() && report.filtered.is_none(),
+        };
+        if let Some(message) = loose_ends.describe().filter(|_| is_relevant) {
+            self.policy.mention(message, self.context, report);
+        }
     }
 
     fn weigh_unread_fields(&self, report: &mut Report) {

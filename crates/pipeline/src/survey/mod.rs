@@ -24,8 +24,8 @@ use causet_analyses::detect::{Tallies, View};
 use causet_checkers::budget::Stop;
 use causet_gate::complete::missing_parents;
 use causet_report::outcome::{Analysis, Extent, Repair};
-use causet_traces::calls::Family;
 use causet_traces::calls::undecided::Undecided;
+use causet_traces::calls::{Family, LooseEnds};
 use causet_traces::causal::CausalOutline;
 use causet_traces::store::SpanStore;
 use changes::Profile;
@@ -49,6 +49,7 @@ pub(crate) struct Survey {
     /// The spans that are missing although a child is there. Only a gate counts them.
     pub missing_spans: u64,
     untimed_spans: u64,
+    loose_ends: LooseEnds,
     /// The fields of tables that nothing has read.
     unread_fields: BTreeSet<String>,
 }
@@ -65,6 +66,7 @@ impl Survey {
             || Self::with_tallies(tallies(store, graph, policy, stop), store, family, policy),
         );
         survey.totals = totals;
+        survey.loose_ends = LooseEnds::of(store, family);
         survey.undecided = Undecided::among(store, store.undecided_spans().ones());
         survey.unread_fields = store.unread_fields().into_iter().map(str::to_owned).collect();
 
@@ -116,6 +118,7 @@ impl Survey {
             undecided,
             missing_spans,
             untimed_spans,
+            loose_ends,
             unread_fields,
         } = other;
 
@@ -134,6 +137,7 @@ impl Survey {
         self.undecided.merge(undecided);
         self.missing_spans += missing_spans;
         self.untimed_spans += untimed_spans;
+        self.loose_ends.merge(loose_ends);
         self.unread_fields.extend(unread_fields);
     }
 

@@ -11,6 +11,7 @@ use causet_analyses::compare::{Calls, distinctions};
 use causet_analyses::detect::{Settings, Tallies};
 use causet_analyses::overview::{
     LinksOfTrace, brief_overview, links_of_trace, missing_links, overview_of, span_events, span_nodes, waterfall,
+    with_linked_jobs,
 };
 use causet_analyses::root_cause::{self, Traffic};
 use causet_report::outcome::{Analysis, ProblemCount, Report, Severity, Summary, Tables, Unknown};
@@ -132,6 +133,7 @@ fn analyze_renamed(
     }
     let selected = context.selected_traces(&data.spans)?;
     let (mut contrast, mut plotted) = (None, None);
+    let mut with_jobs = None;
     if !options.filter.is_empty() || !selected.is_everything() {
         context.begin("filtering");
         let filtered = options.filter.select(&store)?;
@@ -155,6 +157,9 @@ fn analyze_renamed(
         report.filtered = Some(account);
         part.links = trace.map(|trace| links_of_trace(&store, trace));
         part.missing_links = Some(missing_links(&store, |span| keep[span.index()]));
+        if context.has_page() && trace.is_some() {
+            with_jobs = with_linked_jobs(&store, &keep).map(|keep| store.select(&keep));
+        }
         if keep.contains(&false) {
             store = Cow::Owned(store.select(&keep));
         }
@@ -175,7 +180,7 @@ fn analyze_renamed(
     }
 
     exhibit_races(&data.spans, &store, &report, context);
-    context.exhibit_traces(&store, &report);
+    context.exhibit_traces_with_jobs(&store, with_jobs.as_ref().unwrap_or(&store), &report);
     if let Some(plotted) = plotted {
         let mut shown = context.glance();
         shown.plot = glance::plot(&plotted, &report.analysis);

@@ -42,10 +42,15 @@ impl Context {
 
     /// Shows some of the traces that a report is about.
     pub(crate) fn exhibit_traces(&self, store: &SpanStore, report: &Report) {
+        self.exhibit_traces_with_jobs(store, store, report);
+    }
+
+    /// Like [`Self::exhibit_traces`]. The waterfalls come from `with_jobs`, which also has the linked traces that continue these.
+    pub(crate) fn exhibit_traces_with_jobs(&self, store: &SpanStore, with_jobs: &SpanStore, report: &Report) {
         if let Some(mut exhibits) = self.exhibits().filter(|_| self.stopped().is_none() && !store.is_empty()) {
             let mut glance = self.glance();
             exhibit_glance(store, &report.analysis, self.privacy(), &mut glance);
-            overview::exhibit_traces(store, report, TRACES, self.privacy(), &mut exhibits, &mut glance);
+            overview::exhibit_traces(with_jobs, report, TRACES, self.privacy(), &mut exhibits, &mut glance);
             overview::exhibit_diagrams(
                 store,
                 report,

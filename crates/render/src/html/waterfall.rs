@@ -62,6 +62,9 @@ pub(super) fn waterfall(out: &mut String, report: &Report, trace: &Waterfall, mo
             vec![text(&name), duration(step.self_ns), format!("{:.0} %", step.share * 100.0)]
         };
         table(out, &["operation", "time", "share"], 1, most, trace.critical_path.iter().map(step).collect());
+        if let Some(line) = crate::opening::response_path(trace) {
+            put!(out, "<p>{}</p>", text(&line));
+        }
     }
 }
 

@@ -141,6 +141,9 @@ fn critical_path(out: &mut String, trace: &Waterfall, limit: usize, width: usize
         put!(out, " {:>8} {percent:>6}  {name}", duration(step.self_ns));
     }
     more(out, trace.critical_path.len().saturating_sub(limit) as u64);
+    if let Some(line) = crate::opening::response_path(trace) {
+        put!(out, "{}", shortened(&line, width));
+    }
 }
 
 fn indent(row: &WaterfallRow) -> usize {

@@ -1,9 +1,9 @@
 //! The released forms of an analysis of traces.
 
-use super::Convert;
+use super::{Convert, Waterfall};
 use crate::outcome::{
     self, CausalSummary, Changes, Comparison, Dependency, Distinction, Evidence, Numbered, OperationStats, Quotation,
-    RootCause, Severity, SlowTrace, SpanRef, Speedup, Summary, Timeline, WaitKind, Waterfall, numbered,
+    RootCause, Severity, SlowTrace, SpanRef, Speedup, Summary, Timeline, WaitKind, numbered,
 };
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
@@ -44,7 +44,7 @@ impl Analysis {
     }
 }
 
-mirror!(Analysis { summary, root_causes, compared, steady, changes, trace }, nested { findings, tables });
+mirror!(Analysis { summary, root_causes, compared, steady, changes }, nested { findings, tables, trace });
 
 impl Convert<outcome::Analysis> for Analysis {
     fn convert(self) -> outcome::Analysis {

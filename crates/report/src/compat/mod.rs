@@ -31,10 +31,12 @@ mod analysis;
 mod gate;
 mod labels;
 mod report;
+mod waterfall;
 
 pub use analysis::{Analysis, Bottleneck, Finding, Tables, quoted_key};
 pub use gate::{Expectation, Gap, Gate, detail_with_timeline};
 pub use report::{FullReport, Report};
+pub use waterfall::{Waterfall, WaterfallRow};
 
 /// `Into` for the containers of the types that have two forms.
 pub trait Convert<T> {

@@ -39,6 +39,9 @@ pub struct Waterfall {
     pub rows: Vec<WaterfallRow>,
     /// The critical path of the longest root, by operation, the longest share first.
     pub critical_path: Vec<PathStep>,
+    /// What the root span waited for, in the same form; only if later work makes that another path.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub response_path: Vec<PathStep>,
 }
 
 impl Waterfall {
@@ -135,6 +138,9 @@ pub struct WaterfallRow {
     pub critical_ns: u64,
     /// The intervals of the span that are on the critical path: start and end.
     pub critical: Vec<(u64, u64)>,
+    /// The intervals on the critical path of the response time. They differ from `critical` if work outlasts the root span.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub response_critical: Option<Vec<(u64, u64)>>,
     /// Whether the span failed.
     pub error: bool,
     /// The status message; for a span that failed, also its exception.

@@ -90,8 +90,13 @@ impl<'a> Call<'a> {
     pub fn skew_bounds(self, family: &Family) -> Option<SkewBounds> {
         let Self { caller, callee } = self;
         let is_enclosed = self.is_synchronous() && callee.end() > 0 && ran_within_call(family, callee);
-        (caller.start() > 0 && callee.start() > 0).then(|| SkewBounds {
-            most: difference(callee.start(), caller.start()),
+
+        // A receive may begin before its message is sent, and a link may be added to a span that has begun.
+        let is_linked = (callee.trace(), callee.parent()) != (caller.trace(), caller.id());
+        let may_begin_earlier = !self.is_synchronous() && (is_linked || family.is_receive(callee));
+        let arrival = if may_begin_earlier { callee.end() } else { callee.start() };
+        (caller.start() > 0 && callee.start() > 0 && arrival > 0).then(|| SkewBounds {
+            most: difference(arrival, caller.start()),
             least: is_enclosed.then(|| difference(callee.end(), caller.end())),
         })
     }

@@ -103,6 +103,37 @@ impl IdleTimes {
     }
 }
 
+impl Family {
+    /// Whether a span waits for messages, so that it may begin before they are sent.
+    #[doc(hidden)]
+    pub fn is_receive(&self, span: StoredSpan<'_>) -> bool {
+        let store = span.store();
+        let all = self.receives.get_or_init(|| {
+            let receives = Receives::new(store);
+            let is_receive = |span: StoredSpan<'_>| span.kind() != SpanKind::Server && receives.has(span);
+            store.classes().select(store, is_receive).map(StoredSpan::index).collect()
+        });
+        all.contains(span.index())
+    }
+
+    /// When a span had the message of `sender` at the earliest: at its start, unless it was polling when that was sent.
+    #[doc(hidden)]
+    #[inline]
+    pub fn arrival(&self, sender: StoredSpan<'_>, span: StoredSpan<'_>) -> u64 {
+        if span.start() >= sender.start() || !self.is_receive(span) {
+            return span.start();
+        }
+        if span.is_timed() { sender.start().min(span.end()) } else { sender.start() }
+    }
+
+    /// When a span began to work for its parent.
+    #[doc(hidden)]
+    #[inline]
+    pub fn start_of_work(&self, span: StoredSpan<'_>) -> u64 {
+        self.parent(span.index()).map_or(span.start(), |parent| self.arrival(span.store().span(parent), span))
+    }
+}
+
 /// Whether the child of a receive handles what was received: it is a consumer, or runs mostly after the receive.
 fn is_handling(receive: StoredSpan<'_>, child: StoredSpan<'_>) -> bool {
     child.kind() == SpanKind::Consumer

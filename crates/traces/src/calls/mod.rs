@@ -11,6 +11,7 @@
 //! - A call was *answered* if its caller got the reply of that server, even an error response (`replies.rs`).
 //! - A span is *awaited* by its parent, by an ancestor, by the spans that share it, or by nobody (`waiters`). A *gap* is a wait during
 //!   which no span of the trace runs (`gaps.rs`).
+//! - A *job* continues the work of a message in a linked trace (`continuations.rs`).
 //! - Spans inside a process are transparent (`reduction.rs`). Each failure, and each stretch of a request's time, belongs to
 //!   one of the others (`account.rs`).
 //!
@@ -21,6 +22,7 @@ mod amounts;
 mod blame;
 mod call;
 mod classes;
+mod continuations;
 mod conventions;
 mod deliveries;
 mod devices;
@@ -65,6 +67,8 @@ pub use blame::Because;
 pub use call::Call;
 #[doc(hidden)]
 pub use causet_report::stacks::raised_at;
+#[doc(hidden)]
+pub use continuations::{Continuations, JobOrigins, LooseEnds};
 pub use conventions::Peers;
 #[doc(hidden)]
 pub use conventions::remote_address;
@@ -125,6 +129,8 @@ pub struct Family {
     waiters: Option<Box<waiters::Waiters>>,
     by_waits: OnceLock<Option<Box<Self>>>,
     links: Arc<OnceLock<links::Links>>,
+    continuations: OnceLock<Option<Box<Continuations>>>,
+    receives: OnceLock<FixedBitSet>,
     replies: Arc<replies::Replies>,
     deliveries: OnceLock<deliveries::Deliveries>,
     gaps: OnceLock<Gaps>,

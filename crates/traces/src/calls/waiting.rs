@@ -169,27 +169,43 @@ pub fn own_time(family: &Family, span: StoredSpan<'_>, waits: &mut Vec<(u64, u64
 #[doc(hidden)]
 pub fn aligned<'a>(store: &'a SpanStore, family: &Family, spans: &[u32]) -> Vec<(StoredSpan<'a>, i64)> {
     let tops = spans.iter().map(|&span| span as usize).filter(|span| family.parent(*span).is_none());
-    let (mut all, mut next) = (Vec::with_capacity(spans.len()), 0);
-    all.extend(tops.map(|span| (store.span(span), 0i64)));
-    while let Some(&(parent, offset)) = all.get(next) {
-        for child in family.children(parent.index()).iter().map(|&child| store.span(child as usize)) {
-            if !parent.is_timed() || !child.is_timed() || child.process_id() == parent.process_id() {
+    let mut all = Vec::with_capacity(spans.len());
+    all.extend(tops.map(|span| (store.span(span), 0)));
+    family.aligned_below(all, |_| true)
+}
+
+impl Family {
+    /// Adds the wanted descendants to some spans with their offsets.
+    #[doc(hidden)]
+    pub fn aligned_below<'a>(
+        &self,
+        mut all: Vec<(StoredSpan<'a>, i64)>,
+        is_wanted: impl Fn(StoredSpan<'a>) -> bool,
+    ) -> Vec<(StoredSpan<'a>, i64)> {
+        let mut next = 0;
+        while let Some(&(parent, offset)) = all.get(next) {
+            for child in self.children_of(parent).filter(|child| is_wanted(*child)) {
+                let is_remote = parent.is_timed() && child.is_timed() && child.process_id() != parent.process_id();
+                let offset = match is_remote.then(|| moved(parent, child)).flatten() {
+                    Some(moved) if ran_within_call(self, child) => offset.wrapping_add(moved),
+                    _ => offset_after(parent, offset, child),
+                };
                 all.push((child, offset));
-                continue;
             }
-            let offset = match moved(parent, child) {
-                Some(moved) if ran_within_call(family, child) => offset.wrapping_add(moved),
-                // The child may run much later, but it can't end before its parent begins.
-                _ => match parent.start().saturating_add_signed(offset) {
-                    start if child.end() < start => (start - child.start()) as i64,
-                    _ => 0,
-                },
-            };
-            all.push((child, offset));
+            next += 1;
         }
-        next += 1;
+        all
     }
-    all
+}
+
+/// The offset of a span that its cause does not wait for. It may run much later, but it can't end before its cause begins.
+#[doc(hidden)]
+pub fn offset_after(cause: StoredSpan<'_>, offset_of_cause: i64, span: StoredSpan<'_>) -> i64 {
+    if !cause.is_timed() || !span.is_timed() || span.process_id() == cause.process_id() {
+        return offset_of_cause;
+    }
+    let start = cause.start().saturating_add_signed(offset_of_cause);
+    if span.end() < start { (start - span.start()) as i64 } else { 0 }
 }
 
 /// How far a child is moved to compensate for the difference of the clocks; nothing if its parent does not wait for it.

@@ -84,7 +84,7 @@ impl Elapsed {
     }
 
     /// The time between two moments, if the clock of `to` is ahead by `offset`.
-    fn between(from: Moment, to: Moment, offset: Self) -> Self {
+    pub(super) fn between(from: Moment, to: Moment, offset: Self) -> Self {
         Self {
             least: i128::from(to.earliest) - i128::from(from.latest) - offset.most,
             most: i128::from(to.latest) - i128::from(from.earliest) - offset.least,
@@ -202,9 +202,9 @@ pub(super) fn answered_client<'a>(server: StoredSpan<'a>, family: &Family) -> Op
 }
 
 /// By two clocks: how far the second is ahead of the first, at most.
-type Leads = BTreeMap<(ClockId, ClockId), i128>;
+pub(super) type Leads = BTreeMap<(ClockId, ClockId), i128>;
 
-fn tighten(leads: &mut Leads, clocks: (ClockId, ClockId), lead: i128) {
+pub(super) fn tighten(leads: &mut Leads, clocks: (ClockId, ClockId), lead: i128) {
     let known = leads.entry(clocks).or_insert(lead);
     *known = lead.min(*known);
 }
@@ -221,6 +221,10 @@ pub struct ClockEvidence {
 }
 
 impl ClockEvidence {
+    pub(super) fn leads(&self) -> &Leads {
+        &self.leads
+    }
+
     /// Adds the evidence of other traces.
     pub fn merge(&mut self, other: Self) {
         self.hosts.extend(other.hosts);
@@ -278,7 +282,7 @@ impl ClockEvidence {
 }
 
 /// The tightest bounds along chains of calls (Floyd–Warshall); the direct ones if there are too many clocks.
-fn chained(leads: &Leads) -> Leads {
+pub(super) fn chained(leads: &Leads) -> Leads {
     let clocks: BTreeSet<ClockId> = leads.keys().flat_map(|&(from, to)| [from, to]).collect();
     let count = clocks.len();
     if count > MAX_CHAINED_CLOCKS {
@@ -357,6 +361,15 @@ impl ClockOrder {
         let both = Elapsed { least: measured.least.max(-declared), most: measured.most.min(declared) };
         let certain = if both.least <= both.most { both } else { measured };
         Offset { certain, assumed: certain }
+    }
+
+    pub(super) fn assumed_offset(&self, from: ClockId, to: ClockId) -> Elapsed {
+        self.offset(from, to).assumed
+    }
+
+    /// Whether nothing rules out that the clock `to` is this many nanoseconds ahead of `from`.
+    pub fn may_be_ahead(&self, from: ClockId, to: ClockId, nanos: u64) -> bool {
+        self.offset(from, to).certain.most >= i128::from(nanos)
     }
 
     /// Whether `first` is strictly before `second`.

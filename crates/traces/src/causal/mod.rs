@@ -24,6 +24,8 @@ mod drawing;
 mod exact;
 mod extent;
 mod graph;
+#[doc(hidden)]
+pub mod lags;
 mod names;
 mod pair_clocks;
 pub(super) mod recorded_clocks;

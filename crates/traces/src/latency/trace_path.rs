@@ -4,7 +4,7 @@
 //! response time, but not these 7 s. So the search begins at the span that ends last, and goes from the start of each span to what
 //! caused it: its parent, or its previous attempt. If that had already ended, the time between them is a *delay*.
 //!
-//! Spans that only link to the trace are not followed.
+//! Jobs in linked traces are only followed if the caller names them.
 
 use super::critical_path::{PathSegment, critical_path, path_until};
 use crate::calls::waiting::{JITTER_OF_SIBLING, aligned, is_leaked};
@@ -45,28 +45,57 @@ impl TracePath {
     /// It is the path of the root span unless other work clearly outlasts that. O(n log n) in the spans of the trace.
     pub fn new(store: &SpanStore, family: &Family, root: StoredSpan<'_>) -> Self {
         let offsets = aligned(store, family, family.by_trace().of(root.trace() as u32));
-        let mut offsets = Offsets(offsets.into_iter().map(|(span, offset)| (span.index(), offset)).collect());
+        Self::through_links(store, family, root, &offsets, &HashMap::default())
+    }
+
+    /// The path of the response alone.
+    pub fn of_response(store: &SpanStore, family: &Family, root: StoredSpan<'_>) -> Self {
+        Self { segments: critical_path(store, family, root.index()), delays: Vec::new() }
+    }
+
+    /// The path among some spans with their offsets, which may belong to linked jobs. `senders` are by the handler of such a job.
+    pub fn through_links(
+        store: &SpanStore,
+        family: &Family,
+        root: StoredSpan<'_>,
+        spans: &[(StoredSpan<'_>, i64)],
+        senders: &HashMap<usize, usize>,
+    ) -> Self {
+        let mut offsets = Offsets(spans.iter().map(|(span, offset)| (span.index(), *offset)).collect());
         let family = family.by_waits(store);
         let end = |span: StoredSpan<'_>| span.start() + family.duration(span);
 
         // A server often ends its span just after the response.
         let response = end(root).saturating_add(family.duration(root) / JITTER_OF_SIBLING);
-        let ends = caused(family, root).into_iter().map(|span| (offsets.aligned(span, end(span)), span));
+        let linked =
+            spans.iter().map(|(span, _)| *span).filter(|span| span.trace() != root.trace() && span.start() > 0);
+        let ends = caused(family, root).into_iter().chain(linked).map(|span| (offsets.aligned(span, end(span)), span));
         let last = ends.max_by_key(|(end, span)| (*end, Reverse((span.start(), span.id()))));
         let Some((mut now, mut span)) = last.filter(|(end, _)| root.start() > 0 && *end > response) else {
-            return Self { segments: critical_path(store, family, root.index()), delays: Vec::new() };
+            return Self::of_response(store, family, root);
         };
 
         let mut path = Self::default();
         loop {
+            let sender = senders.get(&span.index()).map(|sender| (store.span(*sender), Some(Gap::Queue)));
+            let cause = sender.or_else(|| cause(family, span));
+
+            // Nobody waited for a poll before its message was sent.
             let start = offsets.aligned(span, span.start());
+            let sent = cause.map_or(0, |(cause, _)| offsets.aligned(cause, cause.start()));
+            let idle = if sent > start && family.is_receive(span) { sent - start } else { 0 };
             let until = end(span).min(span.start().saturating_add(now.saturating_sub(start)));
-            path.segments.extend(path_until(store, family, span.index(), until).into_iter().rev());
-            now = now.min(start);
+            let segments = path_until(store, family, span.index(), until).into_iter().rev();
+            let busy = segments.filter(|segment| idle == 0 || segment.to > span.start().saturating_add(idle));
+            path.segments.extend(busy.map(|segment| match idle {
+                0 => segment,
+                _ => PathSegment { from: segment.from.max(span.start().saturating_add(idle)), ..segment },
+            }));
+            now = now.min(start + idle);
 
             // Each span is entered once, since attempts and parents may form a circle.
             offsets.0.remove(&span.index());
-            let cause = cause(family, span).filter(|(cause, _)| offsets.0.contains_key(&cause.index()));
+            let cause = cause.filter(|(cause, _)| offsets.0.contains_key(&cause.index()));
             let Some((cause, gap)) = cause else { break };
 
             let ended = offsets.aligned(cause, end(cause));

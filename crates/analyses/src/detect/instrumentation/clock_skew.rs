@@ -29,7 +29,8 @@ pub(crate) const DETECTOR: Detector = Detector {
 fn tally(view: &View<'_>, thresholds: &Thresholds) -> Tally {
     let (hosts, devices) = (Hosts::new(view.store), view.graph.family().devices(view.store));
     let least = least_skew(thresholds);
-    let calls = crate::calls::Call::all(view.store, view.graph.family()).filter_map(|call| {
+    let linked = view.graph.family().linked_messages(view.store);
+    let calls = crate::calls::Call::all(view.store, view.graph.family()).chain(linked).filter_map(|call| {
         let [from, to] = [call.caller, call.callee].map(|span| hosts.of[span.process_id().index()]);
         let bounds = call
             .skew_bounds(view.graph.family())

@@ -3,6 +3,7 @@
 use crate::calls::Call;
 use crate::detect::prelude::*;
 use crate::statistics::Histogram;
+use crate::store::{SpanKind, StoredSpan, Sym};
 
 /// The detector.
 pub(crate) const DETECTOR: Detector = Detector {
@@ -19,35 +20,64 @@ pub(crate) const DETECTOR: Detector = Detector {
     judge,
 };
 
+#[derive(Default)]
+struct Waits {
+    /// How long each call waited, and how long its handling took.
+    times: Vec<[u64; 2]>,
+    found: Candidates,
+    on_one_host: u64,
+}
+
 /// Counts are kept by service, operation, and whether it is called or handles messages.
 fn tally(view: &View<'_>, thresholds: &Thresholds) -> Tally {
     let devices = view.graph.family().devices(view.store);
     let is_timed = |call: &Call<'_>| !call.is_message() || devices.are_comparable(call.caller, call.callee);
     let least = thresholds.get("least-calls");
+    let has_links = view.store.has_links();
     let waits = view.table.classes().collect(
         view.store,
         |handler| {
-            let call = Call::to(handler, view.reduced).filter(|_| view.may_have(handler, least))?;
-            Some((handler.service(), handler.name(), call.is_message()))
+            // The key is that of a whole class, in which only some spans may have a link.
+            let may_be_linked = has_links && handler.kind() == SpanKind::Consumer;
+            let is_message = Call::to(handler, view.reduced).map(Call::is_message).or(may_be_linked.then_some(true))?;
+            view.may_have(handler, least).then(|| (handler.service(), handler.name(), is_message))
         },
-        |(times, found): &mut (Vec<[u64; 2]>, Candidates), handler| {
-            if let Some(wait) = Call::to(handler, view.reduced).filter(is_timed).and_then(wait) {
+        |Waits { times, found, on_one_host }: &mut Waits, handler| {
+            if let Some(call) = call_to(handler, view).filter(is_timed)
+                && let Some(wait) = wait(call)
+            {
+                *on_one_host += u64::from(is_on_one_host(call));
                 times.push([wait, handler.duration()]);
                 found.add(descending(wait), handler);
             }
         },
     );
     let mut tally = Tally::default();
-    for ((service, name, is_message), (times, found)) in waits.into_iter().filter(|(_, (times, _))| !times.is_empty()) {
+    for ((service, name, is_message), Waits { times, found, on_one_host }) in
+        waits.into_iter().filter(|(_, of)| !of.times.is_empty())
+    {
         let [durations, handling] = [0, 1].map(|which| Histogram::of(times.iter().map(|times| (times[which], 0))));
         let found = found.examples(view.store, |_| Note::default());
         let [service, name] = [service, name].map(|sym| view.store.text(sym).to_owned());
         let key =
             |what: &str| [service.clone(), name.clone(), MEDIA[usize::from(is_message)].to_owned(), what.to_owned()];
         tally.add(key(WAITING), Counts { calls: found.count, found, durations, ..Counts::default() });
-        tally.add(key(HANDLING), Counts { durations: handling, ..Counts::default() });
+        tally.add(key(HANDLING), Counts { calls: on_one_host, durations: handling, ..Counts::default() });
     }
     tally
+}
+
+/// The call or message of another process that a span handles.
+fn call_to<'a>(handler: StoredSpan<'a>, view: &View<'_>) -> Option<Call<'a>> {
+    Call::to(handler, view.reduced).or_else(|| {
+        let linked = view.graph.family().last_message(handler)?;
+        (linked.is_message() && linked.caller.process_id() != handler.process_id()).then_some(linked)
+    })
+}
+
+fn is_on_one_host(call: Call<'_>) -> bool {
+    let [sender, receiver] = [call.caller, call.callee].map(|span| span.process_identity().machine);
+    sender == receiver && sender != Sym::EMPTY
 }
 
 fn judge(tally: &Tally, _: &Tally, thresholds: &Thresholds) -> Vec<Finding> {
@@ -56,13 +86,16 @@ fn judge(tally: &Tally, _: &Tally, thresholds: &Thresholds) -> Vec<Finding> {
         if what != WAITING || (counts.calls as f64) < thresholds.get("least-calls") {
             return None;
         }
-        let handling =
-            &tally.0.get(&[service.clone(), operation.clone(), medium.clone(), HANDLING.to_owned()])?.durations;
-        let (wait, work) = (counts.durations.quantile(0.5)?, handling.quantile(0.5)?);
+        let handling = &tally.0.get(&[service.clone(), operation.clone(), medium.clone(), HANDLING.to_owned()])?;
+        let (wait, work) = (counts.durations.quantile(0.5)?, handling.durations.quantile(0.5)?);
         let least = thresholds.get(if medium == MEDIA[1] { "least-queue" } else { "least-wait" });
         let factor = wait as f64 / work.max(1) as f64;
         let (waited, worked) = (duration(wait), duration(work));
-        let title = format!("{} {medium} wait {waited} (median) for {worked} of work", counts.calls);
+        let mut title = format!("{} {medium} wait {waited} (median) for {worked} of work", counts.calls);
+        let shortest = counts.durations.quantile(0.0)?;
+        if medium == MEDIA[1] && handling.calls == 0 && shortest >= wait / 2 {
+            title += &format!("; {} of it is constant, and is either a wait or a clock offset", duration(shortest));
+        }
         let evidence = vec![
             evidence("wait-median", wait as f64 / 1e6, "ms"),
             evidence("work-median", work as f64 / 1e6, "ms"),
@@ -75,7 +108,7 @@ fn judge(tally: &Tally, _: &Tally, thresholds: &Thresholds) -> Vec<Finding> {
 
 /// What an operation handles.
 const MEDIA: [&str; 2] = ["calls", "messages"];
-/// Fourth words of the keys: how long calls waited, and how long their handling took.
+/// Fourth words of the keys: how long calls waited, and how long their handling took. The calls of the second are those within one host.
 const WAITING: &str = "wait";
 const HANDLING: &str = "work";
 

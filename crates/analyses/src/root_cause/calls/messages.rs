@@ -3,12 +3,12 @@
 //! The *wait* is the time from the sending to the start of the handler. The pause after an attempt that failed does not count. If
 //! that attempt shows no error, the pause does count, since nothing else shows that something is wrong.
 //!
-//! The clocks may differ; where messages go both ways between two processes, the fastest in each direction are assumed to take
-//! equally long, as in NTP. Otherwise, the fastest is taken not to have waited.
+//! The wait is taken as measured, unless a call or message proves that the clocks differ. Then the fastest ones in each direction
+//! are assumed to take equally long, as in NTP. If there is only one direction, its fastest is taken not to have waited.
 
 use super::Calls;
 use super::parties::Party;
-use crate::calls::{Attempt, Family};
+use crate::calls::{Attempt, Call, Family};
 use crate::store::{SpanKind, SpanStore, StoredSpan, Sym};
 use foldhash::HashMap;
 use std::collections::BTreeMap;
@@ -40,11 +40,25 @@ impl Messages {
             messages.handlers.extend(senders.map(|sender| (sender.index() as u32, handler.index() as u32)));
 
             if let Some(transit) = Transit::to(handler, family) {
-                let least = messages.fastest.entry(transit.way).or_insert(i64::MAX);
-                *least = transit.ns.min(*least);
+                messages.note(transit.way, transit.ns);
+            }
+        }
+
+        for call in Call::all(store, family).filter(|call| call.is_synchronous() && starts_outside(*call)) {
+            let Some(bounds) = call.skew_bounds(family) else { continue };
+            let Some(least) = bounds.least.filter(|least| *least > 0 || bounds.most < 0) else { continue };
+            let [caller, callee] = [call.caller, call.callee].map(|span| Party::process(span.process()));
+            if caller != callee {
+                messages.note([caller, callee], bounds.most);
+                messages.note([callee, caller], -least);
             }
         }
         messages
+    }
+
+    fn note(&mut self, way: [Party<Sym>; 2], ns: i64) {
+        let least = self.fastest.entry(way).or_insert(ns);
+        *least = ns.min(*least);
     }
 
     /// A span that handles the message that a span sent.
@@ -78,13 +92,21 @@ impl<'a> Transit<'a> {
 
         // The call that hands work to an engine has a time of its own, which is no wait in the queue.
         let sent_at = if family.kind(sender) == sender.kind() { sender.start() } else { sender.end() };
-        let ns = handler.start().cast_signed().saturating_sub(sent_at.cast_signed());
+        let ns = family.arrival(sender, handler).cast_signed().saturating_sub(sent_at.cast_signed());
         Some(Self { sender, way: [sender, handler].map(|span| Party::process(span.process())), ns })
     }
+}
+
+/// Whether a server span starts outside of its client span. Its end proves less, since it may continue after it responded.
+fn starts_outside(Call { caller, callee }: Call<'_>) -> bool {
+    callee.start() < caller.start() || callee.start() > caller.end()
 }
 
 /// How much the clock of the receiver is ahead of the sender's.
 fn ahead(least: &Fastest<Sym>, [sender, receiver]: [Party<Sym>; 2]) -> i64 {
     let there = least.get(&[sender, receiver]).copied().unwrap_or(0);
-    least.get(&[receiver, sender]).map_or(there, |back| there.saturating_sub(*back) / 2)
+    match least.get(&[receiver, sender]) {
+        Some(&back) if there < 0 || back < 0 => there.saturating_sub(back) / 2,
+        _ => there.min(0),
+    }
 }

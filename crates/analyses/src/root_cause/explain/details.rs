@@ -5,6 +5,7 @@ use super::course::Course;
 use super::sightings::Sightings;
 use super::{incident, load, quotes};
 use crate::calls::Attempt;
+use crate::causal::before::SpanTimes;
 use crate::root_cause::calls::parties::Column;
 use crate::root_cause::calls::{Calls, paths};
 use crate::root_cause::cause::{Cause, Remark, Story, Trend};
@@ -47,12 +48,38 @@ pub(crate) fn describe(cause: &mut Cause<'_>, inquiry: &Inquiry<'_, '_>, is_now:
         cause.story.remarks.extend(load::newcomer(calls, clue.service, course.start_ns, is_now));
     }
 
+    cause.story.remarks.extend(constant_wait(calls, &clue.change, sightings, is_now));
+
     if let Some(second) = &mut cause.second {
         let sightings = &Sightings::new(calls, &second.clue, is_now);
         quote(second, calls, sightings);
+        second.remarks.extend(constant_wait(calls, &second.clue.change, sightings, is_now));
         let course = Course::new(sightings, &second.clue.change);
         second.trend = course.map_or(Trend::Rose, |course| incident::trend(second, course));
     }
+}
+
+/// The wait that all messages have in common, if it is most of a rise, and nothing shows that their clocks agree.
+fn constant_wait(
+    calls: &Calls<'_>,
+    change: &Change<'_>,
+    sightings: &Sightings<'_>,
+    is_now: &dyn Fn(usize) -> bool,
+) -> Option<Remark> {
+    let Change::Timing(Place::Gap { is_message: true, .. }, shift) = change else { return None };
+    let handlers = sightings.seen.iter().map(|of| of.span).filter(|span| is_now(span.trace()));
+    let waits = handlers.filter_map(|handler| Some((calls.message(handler)?.wait, handler)));
+    let (ns, handler) = waits.min_by_key(|(ns, _)| *ns)?;
+
+    let (_, [usual_ms, slow_ms]) = shift.calls.telling;
+    if ns as f64 / 1e6 < f64::midpoint(usual_ms, slow_ms) {
+        return None;
+    }
+
+    let family = calls.all_spans;
+    let sender = calls.store.span(family.delivery(handler)?.sender as usize);
+    let clocks = SpanTimes::new(calls.store, family).evidence().order(None);
+    clocks.may_be_ahead(family.clock(sender), family.clock(handler), ns).then_some(Remark::WaitOrOffset { ns })
 }
 
 /// Adds the words of the spans. Returns the name of the inner span that has most of the time, if one has.

@@ -91,7 +91,7 @@ fn look_at_spans(store: &SpanStore, family: &Family, problems: &mut Diagnoses) {
         } else if span.end() < span.start() {
             problems.note(TraceProblem::NegativeDuration, at);
         }
-        let is_later = |parent| devices.are_comparable(parent, span) && span.start() < parent.start();
+        let is_later = |parent| devices.are_comparable(parent, span) && family.arrival(parent, span) < parent.start();
         if span.start() > 0 && family.parent(at).is_some_and(|parent| is_later(store.span(parent))) {
             problems.note(TraceProblem::StartsBeforeParent, at);
         }

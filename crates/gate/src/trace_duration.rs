@@ -1,0 +1,118 @@
+//! How long traces take with their queues and jobs, including the jobs that run in linked traces.
+
+use crate::calls::{Continuations, Family};
+use crate::causal::before::{ClockEvidence, SpanTimes};
+use crate::causal::lags::LagEvidence;
+use crate::store::{SpanStore, StoredSpan};
+use causet_checkers::order::Sort;
+use causet_traces::store::ClockId;
+use foldhash::HashSet;
+use std::cmp::Reverse;
+use std::collections::BTreeMap;
+
+#[derive(Clone, Copy, Default)]
+pub(super) struct TraceDuration {
+    /// `None` if no span has a start.
+    start: Option<u64>,
+    end: u64,
+    /// Whether a span has not ended, so that it may take any time longer.
+    pub is_open: bool,
+}
+
+impl TraceDuration {
+    pub(super) fn ns(self) -> Option<u64> {
+        Some(self.end.saturating_sub(self.start?))
+    }
+}
+
+/// By trace. O(n log n).
+pub(super) fn trace_durations(store: &SpanStore, family: &Family) -> Vec<TraceDuration> {
+    let mut durations = vec![TraceDuration::default(); store.traces().len()];
+    for span in store.iter() {
+        let duration = &mut durations[span.trace()];
+        duration.is_open |= !span.is_timed();
+        if span.start() > 0 {
+            let start = family.start_of_work(span);
+            duration.start = Some(duration.start.map_or(start, |known| known.min(start)));
+            duration.end = duration.end.max(start).max(span.end());
+        }
+    }
+
+    if let Some(jobs) = family.continuations(store) {
+        add_jobs(&LinkedJobs { store, family, jobs }, &mut durations);
+    }
+    durations
+}
+
+fn add_jobs(linked: &LinkedJobs<'_>, durations: &mut [TraceDuration]) {
+    let LinkedJobs { store, family, jobs } = *linked;
+    let spans = || store.iter().filter_map(|span| Some((jobs.job_of(span.index() as u32)?, span)));
+
+    let open = spans().filter(|(_, span)| !span.is_timed()).map(|(job, _)| JobTime { job, ns: 0 });
+    linked.pass_to_senders(open.collect(), |trace, _| durations[trace].is_open = true);
+
+    // Only links count as evidence, because one partition has all of them.
+    let evidence = LagEvidence::of(family.linked_messages(store), family, &SpanTimes::new(store, family));
+    let lags = evidence.lags(&ClockEvidence::default());
+    let mut ends: BTreeMap<Option<ClockId>, Vec<JobTime>> = BTreeMap::new();
+    for (job, span) in spans().filter(|(_, span)| span.start() > 0) {
+        let lagging = Some(family.clock(span)).filter(|clock| lags.is_behind(*clock));
+        ends.entry(lagging).or_default().push(JobTime { job, ns: span.end().max(span.start()) });
+    }
+    for (lagging, ends) in ends {
+        linked.pass_to_senders(ends, |trace, end| {
+            let root = family.roots()[trace].map(|root| family.clock(store.span(root as usize)));
+            let lag = lagging.zip(root).map_or(0, |(clock, root)| lags.behind(clock, root));
+            durations[trace].end = durations[trace].end.max(end.saturating_add(lag));
+        });
+    }
+
+    // A trace takes at least as long as its longest job, whatever the clocks say.
+    let handlers = spans().filter(|(job, span)| *job as usize == span.index() && !family.is_receive(*span));
+    let lengths = handlers.map(|(job, span)| JobTime { job, ns: span.duration() });
+    linked.pass_to_senders(lengths.collect(), |trace, length| {
+        let duration = &mut durations[trace];
+        duration.end = duration.end.max(duration.start.unwrap_or(0).saturating_add(length));
+    });
+}
+
+/// The roots without those whose trace only continues another of them. As further, short traces, they would lower a percentile.
+pub(super) fn without_jobs<'a>(family: &Family, mut roots: Vec<StoredSpan<'a>>) -> Vec<StoredSpan<'a>> {
+    let Some(jobs) = roots.first().and_then(|root| family.continuations(root.store())) else { return roots };
+
+    // Causes come first. Of traces that link to each other in a circle, the first one stays.
+    roots.order_by_key(|root| (jobs.job_of(root.index() as u32).is_some(), root.start(), root.trace_id()));
+    let mut seen = HashSet::default();
+    roots.retain(|root| {
+        let spans = family.by_trace().of(root.trace() as u32);
+        let is_counted = spans.iter().all(|span| jobs.job_of(*span).is_some_and(|job| seen.contains(&job)));
+        jobs.following(spans, &mut seen).for_each(drop);
+        !is_counted
+    });
+    roots
+}
+
+struct LinkedJobs<'a> {
+    store: &'a SpanStore,
+    family: &'a Family,
+    jobs: &'a Continuations,
+}
+
+struct JobTime {
+    job: u32,
+    ns: u64,
+}
+
+impl LinkedJobs<'_> {
+    /// Gives each trace the largest time of the jobs that it led to, and perhaps smaller ones. The largest comes first, so no
+    /// job is visited twice.
+    fn pass_to_senders(&self, mut times: Vec<JobTime>, mut take: impl FnMut(usize, u64)) {
+        times.order_by_number(|time| Reverse(time.ns));
+        let mut seen = HashSet::default();
+        for JobTime { job, ns } in times {
+            for sender in self.jobs.preceding(job, usize::MAX, &mut seen).senders {
+                take(self.store.span(sender as usize).trace(), ns);
+            }
+        }
+    }
+}

@@ -1,0 +1,92 @@
+//! The offsets of clocks that messages prove, for deadlines.
+//!
+//! A span can't end before its cause starts. If jobs end 8 s before their messages were sent, the worker's clock is at least 8 s
+//! behind, and a job that seems to start at once is 8 s late. A start proves nothing, since a consumer's span may begin with
+//! its wait. Messages bound an offset from one side only, so the smallest one that explains them is assumed.
+
+use super::before::{ClockEvidence, ClockOrder, Elapsed, Leads, Moment, SpanTimes, chained, tighten};
+use crate::calls::{Call, Family};
+use crate::store::ClockId;
+use foldhash::HashSet;
+
+/// What some calls and messages show about the offsets of clocks.
+#[derive(Clone, Debug, Default)]
+#[doc(hidden)]
+pub struct LagEvidence(Leads);
+
+impl LagEvidence {
+    /// O(calls · log processes).
+    pub fn of<'a>(calls: impl Iterator<Item = Call<'a>>, family: &Family, times: &SpanTimes<'_>) -> Self {
+        let mut leads = Leads::new();
+        for Call { caller, callee } in calls {
+            let (sent, ended) = (times.start(caller), times.end(callee));
+            let is_comparable = family.devices(caller.store()).are_comparable(caller, callee);
+            if is_comparable && sent.clock != ended.clock && sent.is_recorded() && ended.is_recorded() {
+                tighten(&mut leads, (sent.clock, ended.clock), i128::from(ended.latest) - i128::from(sent.earliest));
+            }
+        }
+        Self(leads)
+    }
+
+    /// Adds the evidence of other traces.
+    pub fn merge(&mut self, other: Self) {
+        other.0.into_iter().for_each(|(clocks, lead)| tighten(&mut self.0, clocks, lead));
+    }
+
+    /// The lags, which also follow along the synchronous `calls`.
+    pub fn lags(&self, calls: &ClockEvidence) -> ClockLags {
+        if self.0.values().all(|lead| *lead >= 0) {
+            return ClockLags::default();
+        }
+
+        let mut direct = calls.leads().clone();
+        self.0.iter().for_each(|(clocks, lead)| tighten(&mut direct, *clocks, *lead));
+        let tightest = chained(&direct);
+        let is_unsteady = tightest.iter().any(|((from, to), lead)| from == to && *lead < 0);
+
+        let mut leads = if is_unsteady { self.0.clone() } else { tightest };
+        leads.retain(|_, lead| *lead < 0);
+        ClockLags { lagging: leads.keys().map(|(_, to)| *to).collect(), leads, is_unsteady }
+    }
+}
+
+/// The clocks that are proven to be behind others.
+#[derive(Default)]
+#[doc(hidden)]
+pub struct ClockLags {
+    /// Only the negative ones.
+    leads: Leads,
+    lagging: HashSet<ClockId>,
+    /// Whether no constant offsets fit, so that a lag may not apply to every span.
+    is_unsteady: bool,
+}
+
+impl ClockLags {
+    /// Whether a clock is behind any other.
+    pub fn is_behind(&self, clock: ClockId) -> bool {
+        self.lagging.contains(&clock)
+    }
+
+    /// How many nanoseconds `clock` is behind `reference`, at least.
+    pub fn behind(&self, clock: ClockId, reference: ClockId) -> u64 {
+        self.leads.get(&(reference, clock)).map_or(0, |lead| u64::try_from(-lead).unwrap_or(u64::MAX))
+    }
+
+    /// Like [`ClockOrder::elapsed`], but it allows for the lags.
+    pub fn elapsed(&self, order: &ClockOrder, from: Moment, to: Moment) -> Elapsed {
+        let mut offset = order.assumed_offset(from.clock, to.clock);
+        if let Some(&most) = self.leads.get(&(from.clock, to.clock)) {
+            offset.least = offset.least.min(most);
+            if !self.is_unsteady {
+                offset.most = offset.most.min(most);
+            }
+        }
+        if let Some(least) = self.leads.get(&(to.clock, from.clock)).map(|lead| -lead) {
+            offset.most = offset.most.max(least);
+            if !self.is_unsteady {
+                offset.least = offset.least.max(least);
+            }
+        }
+        Elapsed::between(from, to, offset)
+    }
+}

@@ -1,0 +1,301 @@
+//! Jobs that run in a trace of their own, and link to their message.
+
+use crate::kit::secrets::unpacked;
+use crate::kit::{CLIENT, CONSUMER, Desk, Draws, MS, Random, SERVER, Sketch};
+use causet::outcome::Answer;
+use causet::pipeline::{Context, Inputs, Plan, Scale};
+use serde_json::{Value, json};
+use std::collections::BTreeSet;
+
+const PRODUCER: u8 = 4;
+const SECOND: u64 = 1000 * MS;
+
+/// A request of 20 ms, and the span that sends its message after 5 ms.
+fn request(id: u64, start: u64) -> [Sketch; 2] {
+    let root = Sketch::new(id, "import", start, start + 20 * MS).of("api", SERVER);
+    let publish = Sketch::new(id + 1, "publish", start + 5 * MS, start + 8 * MS).of("api", PRODUCER).below(&root);
+    [root, publish]
+}
+
+/// A job of 30 ms in a trace of its own.
+fn job(id: u64, sender: &Sketch, wait: u64) -> Sketch {
+    let start = sender.start + wait;
+    Sketch::new(id, "process", start, start + 30 * MS).of("worker", CONSUMER).linked_to(sender)
+}
+
+/// A span so late that all deadlines have passed.
+fn much_later() -> Sketch {
+    Sketch::new(9_999_999, "tick", 900 * SECOND, 900 * SECOND + MS)
+}
+
+fn recorded(spans: &[Sketch]) -> Desk {
+    let desk = Desk::new();
+    desk.record(spans);
+    desk
+}
+
+const EXPECTATIONS: [&str; 9] = [
+    r#"trace_duration.max("api", "import") < "2s""#,
+    r#"trace_duration.max < "2s""#,
+    r#"trace_duration.p50 < "2s""#,
+    r#"trace_duration.mean < "4s""#,
+    r#"leads_to("import", "process", within = "2s")"#,
+    r#"leads_to("publish", "store", within = "2s")"#,
+    r#"leads_to("import", "store", within = "60s", times = 1)"#,
+    r#"findings("queueing") == 0"#,
+    r#"latency.max("worker", "process") < "100ms""#,
+];
+
+#[derive(Debug, PartialEq)]
+struct Verdicts {
+    answers: Vec<Answer>,
+    details: Vec<String>,
+    warnings: Vec<String>,
+}
+
+fn verdicts(desk: &Desk, spans: &[Sketch], in_partitions: bool) -> Verdicts {
+    desk.record(spans);
+    let text = "[traces]\ninputs = 'spans.jsonl'\n".to_owned()
+        + &*EXPECTATIONS.map(|that| format!("[[expect]]\nthat = '{that}'\n")).concat();
+    let plan = Plan::new(causet::config::parse(&desk.join("causet.toml"), text).unwrap()).unwrap();
+
+    let tiny = Scale { partition_spans: 8, ..crate::partitions::TINY };
+    let full = match in_partitions {
+        true => plan.run_at(&Inputs::default(), (tiny, desk), &Context::default()),
+        false => plan.run(&Inputs::default(), &Context::default()),
+    };
+    assert_eq!(full.report.errors, []);
+    let gate = full.report.gate.unwrap();
+    Verdicts {
+        answers: gate.expectations.iter().map(|each| each.answer).collect(),
+        details: gate.expectations.into_iter().map(|each| each.detail).collect(),
+        warnings: gate.warnings.into_iter().map(|each| each.message).collect(),
+    }
+}
+
+/// Requests whose jobs are children of their messages. A job may be late, slow, lost, or send a further message.
+fn workload(random: &mut Random) -> Vec<Sketch> {
+    let late_in_ten = random.choose(&[0, 0, 1, 6, 10]);
+    let is_faulty = random.one_in(3);
+    let mut spans = vec![much_later()];
+    for number in 1..=12 {
+        let [root, mut sender] = request(100 * number, number * SECOND);
+        spans.extend([root, sender.clone()]);
+        if is_faulty && number > 1 && random.one_in(12) {
+            continue;
+        }
+
+        let hops = 1 + random.index(2) as u64;
+        for hop in 1..=hops {
+            let wait = if random.index(10) < late_in_ten { 12 * SECOND } else { 10 * MS };
+            let length = if is_faulty && random.one_in(12) { 3 * SECOND } else { 30 * MS };
+            let (id, start) = (100 * number + 10 * hop, sender.start + wait + random.index(5000) as u64 * 1000);
+            let service = if hop == 1 { "worker" } else { "indexer" };
+            let handler = Sketch::new(id, "process", start, start + length).of(service, CONSUMER).below(&sender);
+
+            let (name, kind) = if hop == hops { ("store", CLIENT) } else { ("publish", PRODUCER) };
+            sender = Sketch::new(id + 1, name, start + MS, start + 3 * MS).of(service, kind).below(&handler);
+            spans.extend([handler, sender.clone()]);
+        }
+    }
+    spans
+}
+
+/// Moves most jobs into traces of their own. Parents come before their children.
+fn split(spans: &[Sketch], random: &mut Random) -> Vec<Sketch> {
+    let mut moved: Vec<Sketch> = Vec::new();
+    for span in spans.iter().cloned() {
+        moved.push(match moved.iter().find(|parent| parent.id == span.parent) {
+            Some(sender) if span.kind == CONSUMER && !random.one_in(5) => {
+                Sketch { trace: span.id, parent: 0, ..span }.linked_to(sender)
+            }
+            Some(parent) => span.below(parent),
+            None => span,
+        });
+    }
+    moved
+}
+
+#[test]
+fn splitting_traces_at_their_queues_changes_no_verdict_also_in_partitions() {
+    let desk = Desk::new();
+    let mut seen = BTreeSet::new();
+    for seed in 0..60 {
+        let random = &mut Random::new(seed);
+        let whole = workload(random);
+        let linked = split(&whole, random);
+
+        let found = verdicts(&desk, &linked, false);
+        let expected = verdicts(&desk, &whole, false);
+        assert_eq!(found.answers, expected.answers, "seed {seed}: {found:#?} {expected:#?}");
+        assert_eq!(found.warnings, expected.warnings, "seed {seed}");
+        if seed % 5 == 0 {
+            assert_eq!(verdicts(&desk, &linked, true), found, "seed {seed}");
+        }
+        seen.extend(found.answers.iter().map(|answer| *answer == Answer::Holds).enumerate());
+    }
+    assert_eq!(seen.len(), 2 * EXPECTATIONS.len(), "{seen:?}");
+}
+
+#[test]
+fn loose_ends_keep_the_verdict_and_are_counted() {
+    let [root, publish] = request(10, SECOND);
+    let [_, unrecorded] = request(20, SECOND);
+    let desk = recorded(&[root, publish, job(30, &unrecorded, 9 * SECOND), much_later()]);
+
+    let note = "not followed: 1 message without a recorded consumer, and 1 link to a message that is not in the input";
+    desk.expect(r#"trace_duration.max < "2s""#).exits(0).says(note);
+    desk.expect(r#"leads_to("publish", "process", within = "2s")"#).exits(1).says(note);
+    desk.expect(r#"latency.max < "2s""#).exits(0).omits("not followed");
+    desk.run("analyze spans.jsonl").exits(0).says(note);
+    desk.run("diff spans.jsonl spans.jsonl").says(note);
+}
+
+#[test]
+fn a_message_of_a_batch_continues_only_in_its_own_handler() {
+    let ([first, first_sent], [second, second_sent]) = (request(10, SECOND), request(20, SECOND));
+    let receive = Sketch::new(30, "receive", SECOND + 9 * MS, SECOND + 12 * MS).of("worker", CONSUMER);
+    let receive = receive.linked_to(&first_sent).linked_to(&second_sent);
+    let prompt = job(31, &first_sent, 20 * MS).below(&receive);
+    let late = job(32, &second_sent, 5 * SECOND).below(&receive);
+    let desk = recorded(&[first, first_sent, second, second_sent, receive, prompt, late, much_later()]);
+
+    desk.expect(r#"leads_to("publish", "process", within = "2s")"#).exits(1).says("for 1 of 2 traces");
+    desk.expect(r#"leads_to("publish", "process", within = "9s", times = 1)"#).exits(0);
+    desk.expect(r#"trace_duration.min("api", "import") < "100ms""#).exits(0);
+    desk.expect(r#"trace_duration.max("api", "import") < "2s""#).exits(1);
+}
+
+#[test]
+fn a_limit_on_jobs_alone_still_measures_them() {
+    let [root, publish] = request(10, SECOND);
+    let desk = recorded(&[job(20, &publish, 5 * SECOND), root, publish]);
+    desk.expect(r#"trace_duration.max("worker", "process") == "30ms""#).exits(0);
+}
+
+#[test]
+fn limits_allow_for_a_clock_that_linked_jobs_prove_to_be_behind() {
+    for (last_wait, exit) in [(10 * MS, 0), (5 * SECOND, 1)] {
+        let mut spans = vec![much_later()];
+        for (number, wait) in [(1, 10 * MS), (2, last_wait)] {
+            let [root, publish] = request(10 * number, 20 * number * SECOND);
+            let job = job(10 * number + 2, &publish, wait);
+            spans.extend([root, publish, Sketch { start: job.start - 8 * SECOND, end: job.end - 8 * SECOND, ..job }]);
+        }
+
+        let desk = recorded(&spans);
+        desk.expect(r#"leads_to("import", "process", within = "2s")"#).exits(exit);
+        desk.expect(r#"trace_duration.max < "2s""#).exits(exit);
+        desk.run("analyze spans.jsonl").says("the clock of worker is at least 7.96 s behind");
+    }
+}
+
+#[test]
+fn a_poll_proves_skew_only_if_it_ends_before_its_message() {
+    let [root, publish] = request(10, 20 * SECOND);
+    let poll = |end: u64| Sketch::new(12, "orders receive", SECOND, end).of("worker", CONSUMER);
+
+    for waiting in [poll(publish.end).below(&publish), poll(publish.end).linked_to(&publish)] {
+        let desk = recorded(&[root.clone(), publish.clone(), waiting]);
+        desk.run("analyze spans.jsonl -v").omits("skew");
+        desk.expect(r#"trace_duration.max("api", "import") < "1s""#).exits(0);
+    }
+
+    let early = poll(publish.start - 4 * SECOND).below(&publish);
+    recorded(&[root, publish, early]).run("analyze spans.jsonl").says("is at least 4.00 s behind");
+}
+
+#[test]
+fn calls_tell_a_constant_wait_from_a_clock_offset() {
+    let desk = Desk::new();
+    let write = |name: &str, wait: u64, ahead: u64, has_call: bool| {
+        let mut lines = String::new();
+        for number in 1..=30 {
+            let [root, publish] = request(10 * number, number * SECOND);
+            let mut spans = vec![job(10 * number + 2, &publish, wait + ahead + number * 10_000)];
+            if has_call {
+                let call = Sketch::new(10 * number + 3, "ask", root.start + MS, root.start + 4 * MS);
+                let call = call.of("api", CLIENT).below(&root);
+                let served = Sketch::new(10 * number + 4, "ask", call.start + MS + ahead, call.end - MS + ahead);
+                spans.extend([served.of("worker", SERVER).below(&call), call]);
+            }
+            lines.extend(spans.iter().chain([&root, &publish]).map(Sketch::line));
+        }
+        desk.write(name, lines);
+    };
+    let diff = || desk.run("diff base.jsonl head.jsonl --fail-on medium");
+
+    write("base.jsonl", 10 * MS, 0, false);
+    write("head.jsonl", 12 * SECOND, 0, false);
+    diff().exits(1).says("to 12.0 s").says("either a wait or a clock offset");
+    desk.run("analyze head.jsonl").says("30 messages wait").says("either a wait or a clock offset");
+
+    write("base.jsonl", 10 * MS, 0, true);
+    write("head.jsonl", 12 * SECOND, 0, true);
+    diff().exits(1).says("to 12.0 s").omits("clock offset");
+    write("head.jsonl", 10 * MS, 12 * SECOND, true);
+    diff().exits(0).omits("the wait of");
+}
+
+#[test]
+fn long_chains_and_circles_of_links_pass_nothing_unseen() {
+    let [root, mut sender] = request(10, SECOND);
+    let mut spans = vec![root, sender.clone(), much_later()];
+    for number in 2..50 {
+        let handler = job(10 * number, &sender, 100 * MS);
+        sender =
+            Sketch::new(handler.id + 1, "again", handler.start, handler.end).of("worker", PRODUCER).below(&handler);
+        spans.extend([handler, sender.clone()]);
+    }
+    spans.push(Sketch { name: "finish", ..job(1000, &sender, 100 * MS) });
+
+    let desk = recorded(&spans);
+    desk.expect(r#"trace_duration.max < "4s""#).exits(1);
+    desk.expect(r#"leads_to("import", "finish", within = "9s")"#).exits(3).says("more than 32 jobs in a row");
+
+    spans[3].links = vec![(sender.trace, sender.id)];
+    desk.record(&spans);
+    desk.expect(r#"trace_duration.max < "4s""#).exits(1);
+    desk.run("analyze spans.jsonl --report html").exits(0);
+}
+
+#[test]
+fn the_html_report_shows_a_linked_job_below_its_message() {
+    let [root, publish] = request(10, SECOND);
+    let handler = job(20, &publish, 5 * SECOND);
+    let store = Sketch::new(21, "store", handler.start + MS, handler.end - MS).of("worker", CLIENT).below(&handler);
+    let desk = recorded(&[root, publish, handler, store]);
+
+    for selection in [String::new(), format!("--trace-id {:032x}", 10)] {
+        let page = desk.run(&format!("analyze spans.jsonl {selection} --report html")).exits(0).text;
+        let page = unpacked(&page);
+        let data: Value = serde_json::from_str(&page[page.rfind("</html>").unwrap() + "</html>".len()..]).unwrap();
+
+        let traces = data["traces"].as_array().unwrap();
+        let trace = traces.iter().find(|trace| trace["id"] == format!("{:032x}", 10)).unwrap();
+        let spans = trace["spans"].as_array().unwrap();
+        let rows: Value = spans.iter().map(|span| json!([span["name"], span["depth"]])).collect();
+        assert_eq!(rows, json!([["import", 0], ["publish", 1], ["process", 2], ["store", 3]]));
+        assert_eq!(trace["duration"], 5035 * MS);
+        assert_eq!(spans[3]["critical"], json!([[5006 * MS, 5034 * MS]]));
+    }
+}
+
+#[test]
+fn a_trace_with_late_work_also_has_the_path_of_its_response() {
+    let [root, publish] = request(10, SECOND);
+    let late = Sketch { links: Vec::new(), ..job(12, &publish, 5 * SECOND).below(&publish) };
+    let desk = recorded(&[root.clone(), publish.clone(), late]);
+    let command = format!("analyze spans.jsonl --trace-id {:032x}", 10);
+    desk.run(&command).says("Response time 20.0 ms: 85 % api import (17.0 ms), 15 % api publish (3.00 ms)");
+
+    let report = desk.run(&format!("{command} --json")).json();
+    let time = |span: usize, path: &str| -> u64 {
+        let intervals = report["trace"]["spans"][span][path].as_array().unwrap().iter();
+        intervals.map(|interval| interval[1].as_u64().unwrap() - interval[0].as_u64().unwrap()).sum()
+    };
+    assert_eq!([0, 1, 2].map(|span| time(span, "response_critical") / MS), [17, 3, 0]);
+    assert_eq!([0, 1, 2].map(|span| time(span, "critical") / MS), [5, 3, 30]);
+
+    recorded(&[root, publish]).run(&command).omits("Response time");
+}
