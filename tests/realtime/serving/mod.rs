@@ -11,6 +11,7 @@ mod files;
 mod folders;
 mod http;
 mod joined_reads;
+mod joined_writes;
 mod levels;
 #[cfg(feature = "probe")]
 mod like_redis;
@@ -20,6 +21,7 @@ mod multi_key;
 mod pipelines;
 mod resolver;
 mod runs;
+mod simulated_writes;
 mod snapshots;
 mod spans;
 mod storage;

@@ -6,7 +6,7 @@ use std::io::Write;
 use std::sync::atomic::{AtomicU64, Ordering::SeqCst};
 
 /// Sends the commands in one write, so that they arrive together, and returns their replies.
-fn pipeline(client: &mut Client, commands: &[String]) -> Vec<String> {
+pub(super) fn pipeline(client: &mut Client, commands: &[String]) -> Vec<String> {
     client.0.get_mut().write_all((commands.join("\r\n") + "\r\n").as_bytes()).unwrap();
     commands.iter().map(|_| String::from_utf8(client.reply()).unwrap()).collect()
 }
@@ -27,7 +27,7 @@ fn random_command(random: &mut Random) -> String {
     }
 }
 
-/// Raft performs each command by itself.
+/// Raft performs each read by itself.
 #[test]
 fn the_replies_are_those_of_single_commands() {
     let data = Desk::new();

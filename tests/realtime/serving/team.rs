@@ -53,6 +53,11 @@ impl Team {
         self.servers[server - 1] = None;
     }
 
+    /// Stops a server, which exports its last spans.
+    pub(super) fn terminate(&mut self, server: usize) {
+        self.servers[server - 1].take().unwrap().terminate();
+    }
+
     /// Replaces a server by one with an empty folder, and waits until that has the data.
     pub(super) fn rebuild(&mut self, server: usize, arguments: &[&str]) {
         self.kill(server);

@@ -54,6 +54,8 @@ pub(super) struct Gateway {
     pub(super) upgrade: Arc<Upgrade>,
     /// One permit for each byte of the commands that wait for `EXEC`.
     pub(super) queued_bytes: Arc<Semaphore>,
+    /// One permit for each byte of the joined writes that are under way.
+    joined_bytes: Semaphore,
     /// A key of no meaning, and its signature of the secret: so the comparison takes constant time.
     password: Option<(Secret, Vec<u8>)>,
     /// The slots without a connection. The last one is used first, so that servers see few different clients.
@@ -88,6 +90,7 @@ impl Gateway {
             records_history,
             upgrade,
             queued_bytes: Arc::new(Semaphore::new(MAX_QUEUED_BYTES)),
+            joined_bytes: Semaphore::new(options.max_joined_bytes(about, layout)),
             password: options.secret.as_ref().map(|secret| (key.clone(), key.sign(secret))),
             free: Mutex::new((0..layout.each).rev().collect()),
             large: Semaphore::new(MOST_LARGE),
@@ -201,6 +204,7 @@ impl Session {
     async fn serve(&mut self, stream: &mut ReadHalf<'_>, outbox: &Outbox<'_>) -> Option<()> {
         let (gateway, mut input, mut output) = (self.gateway.clone(), Vec::new(), Vec::new());
         let (mut large, mut until) = (None, tokio::time::Instant::now() + PATIENCE);
+        let mut room = SMALL / 4;
         while !self.ends {
             if input.len() <= 4 * SMALL {
                 large = None;
@@ -209,7 +213,7 @@ impl Session {
                 large = gateway.large.acquire().await.ok();
                 until = tokio::time::Instant::now() + PATIENCE;
             }
-            input.reserve(if large.is_some() { 64 * SMALL } else { SMALL / 4 });
+            input.reserve(if large.is_some() { 64 * SMALL } else { room });
             let read = stream.read_buf(&mut input);
             let read = if self.is_admitted && large.is_none() {
                 read.await
@@ -217,6 +221,10 @@ impl Session {
                 tokio::time::timeout_at(until, read).await.ok()?
             };
             read.ok().filter(|length| *length > 0 && outbox.is_open())?;
+            // More has probably arrived, and only what is read can be joined.
+            if input.len() == input.capacity() {
+                room = SMALL;
+            }
             let mut used = 0;
             while !self.ends {
                 let most = if self.is_admitted { gateway.largest_request() } else { SMALL };
@@ -254,13 +262,23 @@ impl Session {
     /// of that input are done.
     async fn respond(&mut self, words: &[Vec<u8>], after: &[u8], output: &mut Vec<u8>) -> usize {
         // A caller's span is the parent of one command only.
-        let may_join = self.gateway.joins_reads && self.is_admitted && self.multi.is_none() && self.parent.is_none();
-        if may_join && let Some(run) = pipelined::gets(words, after) {
+        let may_join = self.is_admitted && self.multi.is_none() && self.parent.is_none();
+        if may_join
+            && self.gateway.joins_reads
+            && let Some(run) = pipelined::gets(words, after)
+        {
             let mut done = 0;
             for (reply, get) in self.get_together(&run).await.into_iter().zip(&run) {
                 reply.write(self.version, output);
                 done = get.end;
             }
+            return done;
+        }
+
+        let gateway = self.gateway.clone();
+        if may_join && let Some(run) = self.write_run(words, after, &gateway.joined_bytes) {
+            let done = run.end;
+            self.write_together(run, output).await;
             return done;
         }
 

@@ -10,6 +10,7 @@ use super::pipelined::{Get, LONGEST_KEY, MOST_KEYS};
 use super::resp::Frame;
 use crate::algorithms::ResolvingKv;
 use crate::algorithms::cache::{interface::EVENTUAL, interface::GET_MANY, is_cache};
+use crate::algorithms::common::joined::JOINED_WRITES;
 use crate::algorithms::common::multi_key::{
     CAS_AND_PERSIST, MAX_READ_BYTES, MULTI_GET, MULTI_PUT, SMALL_MULTI_GET, TOO_LARGE,
 };
@@ -254,6 +255,9 @@ impl Session {
         // No model has this operation, so it must not get into a recorded history.
         if operation.function == GET_MANY && is_cache(self.gateway.about) {
             return Err("ERR CALL can't read several keys; MGET can".to_owned());
+        }
+        if operation.function == JOINED_WRITES && self.gateway.is_multi_key {
+            return Err("ERR CALL can't join writes; a pipeline can".to_owned());
         }
         if self.gateway.is_multi_key
             && operation.key.is_none()

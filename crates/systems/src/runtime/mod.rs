@@ -21,6 +21,7 @@ mod http;
 mod index;
 mod input;
 mod jobs;
+mod joined_writes;
 mod long_values;
 mod members;
 mod metrics;

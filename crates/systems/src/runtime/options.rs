@@ -3,6 +3,7 @@
 use super::disk::Claim;
 use super::storage::Storage;
 use super::{MapReduceProgram, OtlpProtocol, WordCount};
+use crate::algorithms::common::MOST_UNCOMMITTED;
 use crate::node::{Cluster, Mutant, NodeId, Setup, SystemInfo};
 use std::path::PathBuf;
 use std::sync::Arc;
@@ -20,6 +21,8 @@ const DEFAULTS: &[(&str, &str)] = &[
     ("election-timeout", "120ms"),
     ("round", "250ms"),
     ("capacity", "100000"),
+    ("flush", "idle"),
+    ("rows", "lazy"),
     ("chunk", "262144"),
     ("split", "100000"),
 ];
@@ -35,6 +38,8 @@ const REBUILDABLE: &[&str] =
 
 const MOST_SERVERS: usize = 64;
 const MOST_CLIENTS: usize = 4096;
+/// Other clients wait behind joined writes, and must not time out.
+const MAX_JOINED_BYTES: u64 = 2 << 20;
 const SHORTEST_SECRET: usize = 16;
 
 /// Where spans go.
@@ -235,6 +240,13 @@ impl ServeOptions {
         let home = (Setup::HOME.to_owned(), layout.me.0.to_string());
         let options = [home].into_iter().chain(defaults).chain(self.options.iter().cloned()).collect();
         Setup { me: layout.me, cluster: layout.cluster(), mutant: self.mutant, options }
+    }
+
+    /// How many bytes of joined writes a server may have under way. Those of all servers take at most half of what a leader
+    /// accepts, so it never refuses them for their size.
+    pub(super) fn max_joined_bytes(&self, about: &SystemInfo, layout: Layout) -> usize {
+        let share = self.setup(layout).number(about, MOST_UNCOMMITTED.name) / (2 * u64::from(layout.servers));
+        share.min(MAX_JOINED_BYTES) as usize
     }
 
     /// What all servers of a cluster must agree on.

@@ -10,7 +10,7 @@ pub(super) const LONGEST_KEY: usize = 4096;
 /// How many keys one operation reads.
 pub(super) const MOST_KEYS: usize = 128;
 /// How far to look for further commands. The one that ends a run is parsed again, so it should not be a large one.
-const LOOKAHEAD: usize = 16 << 10;
+pub(super) const LOOKAHEAD: usize = 16 << 10;
 
 /// A `GET` in a run of them.
 pub(super) struct Get {

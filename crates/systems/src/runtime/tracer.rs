@@ -4,6 +4,8 @@
 //! timer an INTERNAL span. A message carries the W3C context of its span and the sender's clocks. A trace follows messages
 //! for a few hops; then a new one begins, with a link. All nodes of a process are one lane of the vector clock.
 //!
+//! Each of several joined writes has a CLIENT span of its own. The first one has the messages, and the others link to it.
+//!
 //! A complete recording has every event, as that of the simulator. A sampled one has only the spans of some traces with
 //! their notes, and its clocks count these spans.
 
@@ -12,7 +14,8 @@ use super::index::Life;
 use super::input::Caller;
 use super::secret::random_number;
 use super::span::{Event, SERVER_BITS, Span};
-use crate::algorithms::common::multi_key::{CAS_AND_PERSIST, MULTI_GET, SMALL_MULTI_GET, TOO_LARGE};
+use crate::algorithms::common::joined::{self, PlainSet};
+use crate::algorithms::common::multi_key::{CAS_AND_PERSIST, EXEC, MULTI_GET, SMALL_MULTI_GET, TOO_LARGE};
 use crate::algorithms::filestore::stat::STAT;
 use crate::node::envelope::{self, MessageContext};
 use crate::node::host::{HostInput, NewWrite, Parcel, SpanUse};
@@ -22,6 +25,7 @@ use crate::node::{
     Stamp, System, Values,
 };
 use crate::trace_context::{Flags, TraceParent};
+use causet_checkers::history::Value;
 use std::borrow::Cow;
 use std::collections::{BTreeMap, VecDeque};
 use std::time::SystemTime;
@@ -58,8 +62,8 @@ pub(super) struct Tracer {
     current: u64,
     /// The spans that are kept once less when the step ends.
     released: Vec<u64>,
-    /// By client: the span of its operation.
-    operations: BTreeMap<NodeId, u64>,
+    /// By client: the span of its operation, or one for each write that it joins.
+    operations: BTreeMap<NodeId, Vec<u64>>,
     /// By client: how many of its sessions have ended, by a new connection or by an unknown outcome. Each is a process of the
     /// history, because guarantees such as `read-your-writes` hold only within one.
     sessions: BTreeMap<NodeId, u32>,
@@ -159,7 +163,7 @@ impl Tracer {
     /// What follows belongs to the operation of a client, if it has one.
     pub(super) fn resume_operation(&mut self, node: NodeId, now: u64) {
         self.now = now;
-        self.step = if node == self.me { 0 } else { self.operations.get(&node).copied().unwrap_or(0) };
+        self.step = if node == self.me { 0 } else { self.operations.get(&node).map_or(0, |spans| spans[0]) };
         self.current = self.step;
     }
 
@@ -210,13 +214,33 @@ impl Tracer {
         }
     }
 
-    /// Only a complete recording is a history.
     fn invoke(&mut self, client: NodeId, operation: &ClientOperation, caller: Option<Caller>) {
         let parent = caller.map(|caller| caller.span);
         let is_wanted = parent.map_or_else(|| self.samples(), |parent| parent.flags.contains(Flags::SAMPLED));
         if !is_wanted && !self.is_complete() {
             return;
         }
+        let Some([first, others @ ..]) = joined::commands(operation) else {
+            let span = self.open_operation(client, operation, caller);
+            self.operations.insert(client, vec![span]);
+            return;
+        };
+
+        let mut spans = vec![self.open_operation(client, &operation_alone(first), caller)];
+        let carrier = self.open.get(&spans[0]).map(|span| span.context);
+        for command in others {
+            // The starts show the order of the writes.
+            self.now = wall_clock().max(self.now);
+            let token = self.open_operation(client, &operation_alone(command), caller);
+            self.open.entry(token).and_modify(|span| span.link = carrier);
+            spans.push(token);
+        }
+        self.operations.insert(client, spans);
+        self.resume_operation(client, self.now);
+    }
+
+    /// Returns the token of its span. Only a complete recording is a history.
+    fn open_operation(&mut self, client: NodeId, operation: &ClientOperation, caller: Option<Caller>) -> u64 {
         // A history knows neither deadlines nor limits for the size of a reply.
         let function = match &*operation.function {
             SMALL_MULTI_GET => MULTI_GET.into(),
@@ -232,9 +256,10 @@ impl Tracer {
             let process = format!("c{}.{incarnation}/{session}", client.0 - self.servers + 1);
             Box::new((operation.clone(), process, Response::Unknown))
         });
+        let parent = caller.map(|caller| caller.span);
         self.enter(operation.function.clone(), SpanRole::Client, parent, 0).operation = recorded;
-        self.operations.insert(client, self.step);
         self.event(RecordedKind::Invoke, 0, EventDetail::Nothing);
+        self.step
     }
 
     /// The step has ended.
@@ -299,16 +324,25 @@ impl Tracer {
     }
 
     pub(super) fn complete(&mut self, client: NodeId, outcome: &Response) {
-        let Some(token) = self.operations.remove(&client) else { return };
-        self.event(RecordedKind::Complete, 0, EventDetail::Nothing);
-        if let Some(recorded) = self.open.get_mut(&token).and_then(|span| span.operation.as_mut()) {
-            let is_refused = recorded.0.function == MULTI_GET && *outcome == Response::Ok(TOO_LARGE);
-            recorded.2 = if is_refused { Response::Fail } else { outcome.clone() };
+        let Some(spans) = self.operations.remove(&client) else { return };
+        for (position, token) in spans.iter().enumerate() {
+            self.current = *token;
+            self.event(RecordedKind::Complete, 0, EventDetail::Nothing);
+
+            let Some(recorded) = self.open.get_mut(token).and_then(|span| span.operation.as_mut()) else { continue };
+            let (operation, _, response) = &mut **recorded;
+            *response = match outcome {
+                Response::Ok(output) if spans.len() > 1 => Response::Ok(output_alone(operation, output, position)),
+                Response::Ok(output) if operation.function == MULTI_GET && *output == TOO_LARGE => Response::Fail,
+                _ => outcome.clone(),
+            };
         }
+
         if *outcome == Response::Unknown {
             self.end_session(client);
         }
-        self.released.push(token);
+        // The last one that is released ends first.
+        self.released.extend(spans.into_iter().rev());
     }
 
     pub(super) fn end_session(&mut self, client: NodeId) {
@@ -342,6 +376,19 @@ impl Tracer {
         self.exporter.push(&mut self.ended);
         self.exporter.finish();
     }
+}
+
+/// The operation that a joined command would have been alone.
+fn operation_alone(command: &Value) -> ClientOperation {
+    match joined::plain_set(command) {
+        Some(PlainSet { key, value }) => ClientOperation::new("put", key.clone(), value.clone()),
+        None => ClientOperation::new(EXEC, None, Value::list([command.clone()])),
+    }
+}
+
+/// The output of such an operation, given that of the joined one and its position there.
+fn output_alone(alone: &ClientOperation, output: &Value, position: usize) -> Value {
+    if alone.function == EXEC { Value::list([joined::result(output, position)]) } else { Value::Nil }
 }
 
 /// The wall clock in nanoseconds since 1970.

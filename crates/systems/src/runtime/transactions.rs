@@ -21,7 +21,7 @@ const NO_TRANSACTIONS: &str = "ERR there are no transactions: all commands from 
 const ABORTED: &str = "EXECABORT Transaction discarded because of previous errors.";
 
 /// The reply for the result of a step.
-fn frame(result: &Value) -> Frame {
+pub(super) fn frame(result: &Value) -> Frame {
     match result {
         Value::Bool(true) => OK,
         Value::Int(number) => Frame::Int(*number),

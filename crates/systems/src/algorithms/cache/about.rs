@@ -2,7 +2,7 @@
 
 use super::mutants;
 use crate::algorithms::common::{
-    APPEND, EXPIRY, ExactlyOnce, LEADER, MIXED, MOST_UNCOMMITTED, MULTI_KEY, PIECE, READS, SNAPSHOT_AFTER,
+    APPEND, EXPIRY, ExactlyOnce, FLUSH, LEADER, MIXED, MOST_UNCOMMITTED, MULTI_KEY, PIECE, READS, ROWS, SNAPSHOT_AFTER,
     TOLERATED_WITH_BLOBS, TRANSACTIONS, TRANSFER, reconfigure,
 };
 use crate::algorithms::raft::{ELECTION_TIMEOUT, HEARTBEAT};
@@ -35,6 +35,8 @@ pub(super) static ABOUT: SystemInfo = SystemInfo {
             allowed: Allowed::Number(1, 1_000_000),
             tries: &["1", "2"],
         },
+        FLUSH,
+        ROWS,
         SNAPSHOT_AFTER,
         PIECE,
         TRANSFER,

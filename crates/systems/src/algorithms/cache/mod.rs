@@ -8,6 +8,7 @@
 //!
 //! With its state in a database, a server reads its rows from there. Otherwise each row is a blob, and the state machine keeps
 //! all rows in memory too, so that Raft can take snapshots of them; a blob that is outdated or damaged is replaced from there.
+//! With `rows=lazy`, a write only removes the blob, and the next read of its key stores a new one.
 
 mod about;
 pub(crate) mod hits;
@@ -21,7 +22,8 @@ mod table;
 
 use super::common::multi_key::{MultiKv, Update};
 use super::common::{
-    Applied, Ask, ClientMessage, Datum, Executed, Index, Request, Result, SessionClient, Waiting, answer, redirect,
+    Applied, Ask, ClientMessage, Datum, Executed, FLUSH, Index, ROWS, Request, Result, SessionClient, Waiting, answer,
+    redirect,
 };
 use super::raft;
 use crate::node::{Algorithm, Effects, LogStatus, MILLISECOND, NodeId, NodeInput, Part, Process, Setup, Timer, codec};
@@ -36,7 +38,7 @@ use table::{Table, Written};
 
 /// The part of a server that replicates the log.
 const LOG: u8 = 1;
-/// The leader collects writes for this time and proposes them together.
+/// The leader collects writes for at most this time and proposes them together.
 const BATCH: u64 = MILLISECOND;
 const TIMER: Timer = Timer::new("batch");
 
@@ -47,6 +49,8 @@ type Out<'a> = Effects<'a, Message, Record>;
 pub struct Server {
     setup: Setup,
     most_uncommitted: usize,
+    flushes_when_idle: bool,
+    has_lazy_rows: bool,
     pub(crate) raft: raft::Server<Table>,
     hot: Hot,
     pub(crate) hits: Hits,
@@ -61,6 +65,7 @@ pub struct Server {
     loads: BTreeMap<String, Load>,
     /// The writes for the next batch.
     queue: Vec<Command>,
+    queued_bytes: usize,
     /// Clients that wait for a write: the client and the number of its request.
     waiting: BTreeMap<(u16, u64), Waiting>,
     step: Step,
@@ -118,7 +123,7 @@ impl Server {
             return;
         }
         let size = command.size();
-        let refusal = match self.queued() + self.raft.uncommitted() + size > self.most_uncommitted {
+        let refusal = match self.queued_bytes + self.raft.uncommitted() + size > self.most_uncommitted {
             _ if self.setup.has(&mutants::UNBOUNDED_BATCH) => None,
             _ if size > self.most_uncommitted => Some(Result::Refused),
             true => Some(Result::Busy),
@@ -128,10 +133,21 @@ impl Server {
             self.waiting.remove(&(command.client, sequence));
             return answer(waiting, refusal, out);
         }
-        if self.queue.is_empty() {
+        if self.queue.is_empty() && !self.may_flush_early() {
             out.set_timer(TIMER, BATCH);
         }
         self.queue.push(command);
+        self.queued_bytes += size;
+    }
+
+    /// Waiting for further writes pays only while a batch is under way. This is the rule of Nagle's algorithm.
+    fn may_flush_early(&self) -> bool {
+        self.flushes_when_idle && self.raft.leader() == Some(self.setup.me) && self.raft.uncommitted() == 0
+    }
+
+    fn take_queue(&mut self) -> Vec<Command> {
+        self.queued_bytes = 0;
+        std::mem::take(&mut self.queue)
     }
 
     fn queued(&self) -> usize {
@@ -140,18 +156,38 @@ impl Server {
 
     /// Proposes the queued writes as one entry of the log.
     fn propose(&mut self, out: &mut Out<'_>) {
-        let batch = std::mem::take(&mut self.queue);
+        let batch = self.take_queue();
         if batch.is_empty() {
             return;
         }
         out.note("batch", [("writes", (batch.len() as u64).into())]);
-        if out.nested(LOG, |out| self.raft.submit(batch.clone(), out)).is_none() {
-            for command in batch {
-                if let Some(waiting) = self.waiting.remove(&(command.client, command.sequence)) {
+        let requests: Vec<(u16, u64)> = batch.iter().map(|command| (command.client, command.sequence)).collect();
+        if out.nested(LOG, |out| self.raft.submit(batch, out)).is_none() {
+            for request in requests {
+                if let Some(waiting) = self.waiting.remove(&request) {
                     answer(waiting, Result::Busy, out);
                 }
             }
         }
+    }
+
+    /// The value of a key has changed.
+    fn outdate_row(&mut self, key: &str, out: &mut Out<'_>) {
+        if !self.has_lazy_rows {
+            self.write_row(key, out);
+        } else if self.rows.remove(key).is_some() {
+            out.remove_blob(row(key));
+        }
+    }
+
+    /// Whether the blob of a key was written since its value last changed.
+    fn has_current_row(&self, key: &str) -> bool {
+        self.rows.get(key).is_some_and(|&index| index > 0 && index >= self.rows_valid_from)
+    }
+
+    /// Whether rows may be missing or outdated although the disk is intact.
+    fn defers_rows(&self) -> bool {
+        self.has_lazy_rows || self.setup.is_served()
     }
 
     /// Brings a row on disk up to date with the state machine.
@@ -178,7 +214,7 @@ impl Server {
         if self.raft.restored() {
             self.restore(out);
         }
-        for (index, batch, results) in self.raft.applied().to_vec() {
+        for (index, batch, results) in self.raft.take_applied() {
             for (command, result) in batch.iter().zip(results) {
                 self.applied(index, command, result, out);
             }
@@ -188,7 +224,7 @@ impl Server {
         }
         if self.raft.leader() != Some(self.setup.me) {
             // Another server leads now. What was proposed here may still be committed.
-            self.queue.clear();
+            self.take_queue();
             for waiting in std::mem::take(&mut self.waiting).into_values() {
                 answer(waiting, Result::Redirect(self.raft.leader()), out);
             }
@@ -208,7 +244,7 @@ impl Server {
                 self.hot.clear();
             }
             for key in &keys {
-                self.write_row(key, out);
+                self.outdate_row(key, out);
                 let stays_cached = self.setup.has(&mutants::NOT_INVALIDATED)
                     || is_expiry && self.setup.has(&mutants::EXPIRY_NOT_INVALIDATED)
                     || *key != keys[0] && self.setup.has(&mutants::FIRST_KEY_INVALIDATED);
@@ -233,7 +269,7 @@ impl Server {
             self.hot.clear();
         }
         self.loads.values_mut().for_each(|load| load.replaced = true);
-        if self.setup.is_served() {
+        if self.defers_rows() {
             // A real table is too large for one step, so each row is written when it is next read.
             self.rows_valid_from = self.raft.applied_index();
             return;
@@ -278,6 +314,10 @@ impl Process for Server {
             }
             _ => {}
         }
+        if !self.queue.is_empty() && self.may_flush_early() {
+            out.cancel_timer(TIMER);
+            self.propose(out);
+        }
         self.follow_log(out);
     }
 
@@ -304,12 +344,20 @@ pub(crate) fn is_cache(about: &crate::node::SystemInfo) -> bool {
     std::ptr::eq(about, SYSTEM.about)
 }
 
+/// Some known bugs show only while a row is loaded, which lazy rows seldom are.
+fn has_lazy_rows(setup: &Setup) -> bool {
+    let needs_loads = [&mutants::STALE_FILL, &mutants::TORN_MULTI_GET].map(|bug| Some(bug.id));
+    setup.option(&ABOUT, ROWS.name) == "lazy" && !needs_loads.contains(&setup.mutant.map(|bug| bug.id))
+}
+
 /// The system.
 pub static SYSTEM: Algorithm<Server, SessionClient<Message, Record>, invariants::Invariants> = Algorithm {
     about: &ABOUT,
     server: |setup| Server {
         setup: setup.clone(),
         most_uncommitted: setup.number(&ABOUT, "most-uncommitted") as usize,
+        flushes_when_idle: setup.option(&ABOUT, FLUSH.name) == "idle",
+        has_lazy_rows: has_lazy_rows(setup),
         raft: raft::Server::group(setup, setup.cluster.members()),
         hot: Hot::new(setup.number(&ABOUT, "capacity") as usize),
         hits: Hits::default(),
@@ -319,6 +367,7 @@ pub static SYSTEM: Algorithm<Server, SessionClient<Message, Record>, invariants:
         rows_valid_from: 0,
         loads: BTreeMap::new(),
         queue: Vec::new(),
+        queued_bytes: 0,
         waiting: BTreeMap::new(),
         step: Step::default(),
     },

@@ -159,6 +159,18 @@ impl Server {
         }
 
         self.take_hits(&mut read);
+        while self.has_lazy_rows
+            && let Some(key) = read.next_key().filter(|key| !self.has_current_row(key)).cloned()
+        {
+            // There is nothing to load.
+            self.write_row(&key, out);
+            let value = self.raft.state().get(&key);
+            self.fill(&key, value.clone(), out);
+            self.hits.count(&value, Source::Table);
+            read.push(value);
+            self.take_hits(&mut read);
+        }
+
         let may_load = read.values.is_empty() || read.is_atomic() || out.elapsed() < read.arrived + LONGEST_LOADING;
         let Some(key) = read.next_key().filter(|_| may_load).cloned() else { return self.answer_read(read, out) };
 
@@ -183,13 +195,13 @@ impl Server {
         }
 
         // A row that is damaged, or not the one that was written last (since the disk is full, say), is replaced.
-        let expected = self.rows.get(key).copied().filter(|&index| index > 0 && index >= self.rows_valid_from);
+        let expected = if self.has_current_row(key) { self.rows.get(key).copied() } else { None };
         let any = self.setup.has(&mutants::STALE_FILL) && (expected.is_some() || !self.setup.is_served());
         let value = match bytes.map(codec::decode::<(Index, Datum)>) {
             None if any => Datum::Nil,
             Some(Ok(((index, value), _))) if any || expected == Some(index) => value,
             _ => {
-                if expected.is_some() || bytes.is_some() && !self.setup.is_served() {
+                if expected.is_some() || bytes.is_some() && !self.defers_rows() {
                     out.note("repair", []);
                 }
                 self.write_row(key, out);
@@ -197,13 +209,17 @@ impl Server {
             }
         };
 
-        let evicted = self.hot.offer(key, value.clone());
-        out.note("fill", [("evicts", u64::from(evicted.is_some()).into())]);
+        self.fill(key, value.clone(), out);
         for mut read in load.readers {
             self.hits.count(&value, Source::Table);
             read.push(value.clone());
             self.continue_read(read, out);
         }
+    }
+
+    fn fill(&mut self, key: &str, value: Datum, out: &mut Out<'_>) {
+        let evicted = self.hot.offer(key, value);
+        out.note("fill", [("evicts", u64::from(evicted.is_some()).into())]);
     }
 
     fn answer_read(&mut self, Read { waiting, keys, values, .. }: Read, out: &mut Out<'_>) {

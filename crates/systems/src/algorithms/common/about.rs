@@ -130,10 +130,28 @@ pub(crate) const TRANSFER: SystemOption = SystemOption {
     tries: &[],
 };
 
+/// The option that says when the cache proposes a batch.
+pub(crate) const FLUSH: SystemOption = SystemOption {
+    name: "flush",
+    summary: "whether a leader always collects writes for a millisecond, or only while a batch is uncommitted, as real servers do",
+    default: "timed",
+    allowed: Allowed::Words(&["timed", "idle"]),
+    tries: &[],
+};
+
+/// The option that says when the cache stores a row.
+pub(crate) const ROWS: SystemOption = SystemOption {
+    name: "rows",
+    summary: "whether a row is stored with each write, or when it is next read, as on real servers",
+    default: "eager",
+    allowed: Allowed::Words(&["eager", "lazy"]),
+    tries: &[],
+};
+
 /// Whether a seed draws a value for an option. A draw for one that came later would change the runs of released seeds.
 #[doc(hidden)]
 pub fn is_drawn(about: &SystemInfo, option: &SystemOption) -> bool {
-    ![TRANSFER.name, crate::node::LINKS.name].contains(&option.name)
+    ![TRANSFER.name, FLUSH.name, ROWS.name, crate::node::LINKS.name].contains(&option.name)
         && (about.entry.id, option.name) != ("chain", PIECE.name)
 }
 

@@ -2,7 +2,7 @@
 //! an unknown outcome if a write may still take effect.
 
 use super::machine::kv::Kv;
-use super::machine::{Request, StateMachine};
+use super::machine::{Request, StateMachine, joined};
 use crate::node::{ClientOperation, Effects, MILLISECOND, NodeId, NodeInput, Process, Response, Setup, Timer};
 use causet_checkers::history::Value;
 use serde::de::DeserializeOwned;
@@ -102,6 +102,8 @@ pub struct SessionClient<M: ClientMessage, R> {
     sequence: u64,
     request: Option<Request<M::Machine>>,
     since: u64,
+    /// Joined writes get as much time as they would have had one after the other.
+    patience: u64,
     /// Whether the timer ends a pause, and not an attempt without a response.
     pausing: bool,
     of: PhantomData<fn() -> (M, R)>,
@@ -120,6 +122,7 @@ impl<M: ClientMessage, R: Serialize + DeserializeOwned + Clone + Debug + Send + 
             sequence: setup.last_number(),
             request: None,
             since: 0,
+            patience: PATIENCE,
             pausing: false,
             of: PhantomData,
         }
@@ -172,7 +175,7 @@ impl<M: ClientMessage, R: Serialize + DeserializeOwned + Clone + Debug + Send + 
         if !self.pausing {
             self.leader = None;
         }
-        if out.elapsed() < self.since + PATIENCE {
+        if out.elapsed() < self.since + self.patience {
             return self.attempt(false, out);
         }
         // A read has no effect, but a write may still be in the log of a server and take effect later.
@@ -194,6 +197,7 @@ impl<M: ClientMessage, R: Serialize + DeserializeOwned + Clone + Debug + Send + 
                     self.sequence += 1;
                     self.request = Some(request);
                     self.since = out.elapsed();
+                    self.patience = PATIENCE * joined::commands(&operation).map_or(1, |writes| writes.len() as u64);
                     self.attempt(true, out);
                 }
                 None => out.complete(Response::Fail),

@@ -26,7 +26,7 @@ pub use about::{
     CHECKPOINT_AFTER, CLOCK_RATIO, LEADER, MOST_UNCOMMITTED, PIECE, SNAPSHOT_AFTER, TOLERATED, TOLERATED_WITH_BLOBS,
     TOLERATED_WITH_MEMBERSHIP, lease,
 };
-pub(crate) use about::{TRANSFER, known_bugs, stem};
+pub(crate) use about::{FLUSH, ROWS, TRANSFER, known_bugs, stem};
 pub use agreement::Agreement;
 pub use ballot::Ballot;
 pub use bank::{
@@ -43,9 +43,9 @@ pub(crate) use item::Item;
 pub use log::{Index, Log, LogEntry, Payload, Term};
 pub use machine::kv::{Datum, Kv, Write};
 pub use machine::{Applied, Command, Request, StateMachine, Store, Wire};
-pub(crate) use machine::{keyspace, multi_key};
 #[cfg(feature = "serve")]
-pub(crate) use machine::{syntax, transaction};
+pub(crate) use machine::{joined, syntax, transaction};
+pub(crate) use machine::{keyspace, multi_key};
 pub use proposals::Proposals;
 pub use serving::{ExactlyOnce, Executed, Reader, Waiting, admit, answer, perform, reconfigure, redirect};
 pub(crate) use stream::{Decoder, Encoder, Interruption, Streamed};

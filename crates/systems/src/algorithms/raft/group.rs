@@ -88,6 +88,11 @@ impl<S: StateMachine> Server<S> {
         &self.step.applied
     }
 
+    /// Takes the list of [`Server::applied`], which saves a copy of it.
+    pub(crate) fn take_applied(&mut self) -> Vec<Performed<S>> {
+        std::mem::take(&mut self.step.applied)
+    }
+
     /// Whether the last step replaced the state by a snapshot, so that not all commands were listed.
     pub fn restored(&self) -> bool {
         self.step.restored

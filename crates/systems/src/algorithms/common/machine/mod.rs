@@ -4,6 +4,7 @@
 //! sufficient to store the last result of each client. Sessions begin with the first request and never expire, unlike
 //! in a real system.
 
+pub(crate) mod joined;
 pub(crate) mod keyspace;
 pub(super) mod kv;
 mod layered;

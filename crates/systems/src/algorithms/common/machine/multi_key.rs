@@ -5,6 +5,7 @@
 //! scripts quote the text.
 
 use super::super::stream::{Decoder, Encoder, Interruption, Streamed};
+use super::joined::{self, JOINED_WRITES};
 use super::keyspace::Keyspace;
 use super::kv::{Datum, Kv, Write, key_of};
 use super::syntax::parse_step;
@@ -235,6 +236,10 @@ impl StateMachine for MultiKv {
             (SMALL_MULTI_GET, None) => multi_get(&operation.input, MAX_SMALL_READ_BYTES),
             (MULTI_PUT, None) => multi_put(&operation.input),
             (EXEC, None) => exec(&operation.input),
+            (JOINED_WRITES, None) => match joined::pairs(&operation.input) {
+                Some(pairs) => Some(Request::Write((String::new(), Update::MultiPut(pairs)))),
+                None => exec(&operation.input),
+            },
             (CAS_AND_PERSIST, Some(key)) => {
                 let (old, new) = operation.input.as_pair()?;
                 Some(Request::Write((key_of(key), Update::CasAndPersist(Datum::exactly(old)?, Datum::exactly(new)?))))

@@ -153,6 +153,18 @@ impl Step {
         }
     }
 
+    /// Whether it is a write that does the same beside other steps as alone. One that returns values would share their limit.
+    #[cfg(feature = "serve")]
+    pub(crate) fn is_joinable(&self) -> bool {
+        match self {
+            Self::Set(set) => set.returns != Returns::OldValue,
+            Self::MultiSet(_) | Self::Delete(_) | Self::Append { .. } | Self::Increment { .. } => true,
+            Self::Expire { .. } | Self::Persist(_) => true,
+            Self::Get(_) | Self::MultiGet(_) | Self::Exists(_) | Self::Length(_) => false,
+            Self::TimeToLive { .. } | Self::CountKeys | Self::Flush => false,
+        }
+    }
+
     fn may_change_values(&self) -> bool {
         match self {
             Self::Set(_) | Self::MultiSet(_) | Self::Append { .. } | Self::Increment { .. } => true,
