@@ -60,10 +60,19 @@ impl Cluster {
 
     /// One server without replicas, which writes nothing to disk.
     pub fn redis(binary: &str) -> Self {
+        Self::redis_with(binary, &[])
+    }
+
+    /// One server without replicas, which replies after `fdatasync`.
+    pub fn durable_redis(binary: &str) -> Self {
+        Self::redis_with(binary, &["--appendonly", "yes", "--appendfsync", "always"])
+    }
+
+    fn redis_with(binary: &str, options: &[&str]) -> Self {
         Self::start(1, |_, _, clients, data| {
             let mut command = Command::new(binary);
             command.args(["--bind", "127.0.0.1", "--port", &clients.port().to_string(), "--save", ""]);
-            command.arg("--dir").arg(data.parent().unwrap());
+            command.arg("--dir").arg(data.parent().unwrap()).args(options);
             command
         })
     }
@@ -76,6 +85,19 @@ impl Cluster {
             fs::read_to_string(thread.path().join("schedstat")).ok()?.split(' ').next()?.parse::<f64>().ok()
         };
         threads.filter_map(|thread| time(thread.ok()?)).sum::<f64>() / 1e9
+    }
+
+    /// The CPU seconds of all servers so far, in hundredths, but with the threads and children that have ended. Those write
+    /// snapshots.
+    pub fn total_cpu(&self) -> f64 {
+        let mut ticks = 0.0;
+        for server in &self.servers {
+            let stat = fs::read_to_string(format!("/proc/{}/stat", server.id())).unwrap();
+            let fields = stat.rsplit_once(')').unwrap().1.split_whitespace();
+            // utime, stime, cutime and cstime
+            ticks += fields.skip(11).take(4).map(|field| field.parse::<f64>().unwrap()).sum::<f64>();
+        }
+        ticks / 100.0
     }
 
     /// The highest peak of a server's resident memory, in bytes.
@@ -97,6 +119,17 @@ impl Cluster {
         let elected = |at: usize| {
             let log = fs::read_to_string(self.folder.join(format!("{at}.log"))).ok()?;
             Some((log.lines().rfind(|line| line.contains(" elected"))?.to_owned(), at))
+        };
+        (0..3).filter_map(elected).max().map(|(_, at)| at)
+    }
+
+    /// The server of etcd that became the leader last, by the terms in their logs.
+    pub fn etcd_leader(&self) -> Option<usize> {
+        let elected = |at: usize| {
+            let log = fs::read_to_string(self.folder.join(format!("{at}.log"))).ok()?;
+            let (_, rest) = log.rsplit_once("became leader at term ")?;
+            let term: u64 = rest.split(|character: char| !character.is_ascii_digit()).next()?.parse().ok()?;
+            Some((term, at))
         };
         (0..3).filter_map(elected).max().map(|(_, at)| at)
     }

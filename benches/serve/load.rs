@@ -18,17 +18,23 @@ pub fn key(number: u64) -> String {
     format!("key{:04}", number.wrapping_mul(7919) % 1000)
 }
 
+/// A key and a value, which have fewer than 124 bytes together.
+pub struct Put {
+    pub key: String,
+    pub value: &'static [u8],
+}
+
 #[derive(Clone, Copy)]
 pub enum Requests {
     /// The words of the command with a number.
     Resp(fn(u64) -> Vec<String>),
     /// Puts in etcd's gRPC, over one connection to each server, as its own client does.
-    EtcdPuts,
+    EtcdPuts(fn(u64) -> Put),
 }
 
 enum Client {
     Resp(BufReader<TcpStream>, fn(u64) -> Vec<String>),
-    Etcd(SendRequest<Full<Bytes>>),
+    Etcd(SendRequest<Full<Bytes>>, fn(u64) -> Put),
 }
 
 async fn connect(address: SocketAddr) -> TcpStream {
@@ -52,9 +58,9 @@ impl Client {
                 }
                 !line.starts_with('-')
             }
-            Self::Etcd(sender) => {
-                let key = key(number);
-                let put = [&[0x0a, key.len() as u8], key.as_bytes(), &[0x12, VALUE.len() as u8], &VALUE].concat();
+            Self::Etcd(sender, put) => {
+                let Put { key, value } = put(number);
+                let put = [&[0x0a, key.len() as u8], key.as_bytes(), &[0x12, value.len() as u8], value].concat();
                 let body = [&[0, 0, 0, 0, put.len() as u8], &put[..]].concat();
                 let request = hyper::Request::post("http://127.0.0.1/etcdserverpb.KV/Put");
                 let request = request.header("content-type", "application/grpc").header("te", "trailers");
@@ -106,12 +112,12 @@ async fn clients(addresses: &[SocketAddr], requests: Requests, count: usize) -> 
     for (at, address) in addresses.iter().cycle().take(count).enumerate() {
         clients.push(match (requests, clients.get(at % addresses.len())) {
             (Requests::Resp(words), _) => Client::Resp(BufReader::new(connect(*address).await), words),
-            (Requests::EtcdPuts, Some(Client::Etcd(sender))) => Client::Etcd(sender.clone()),
-            (Requests::EtcdPuts, _) => {
+            (Requests::EtcdPuts(put), Some(Client::Etcd(sender, _))) => Client::Etcd(sender.clone(), put),
+            (Requests::EtcdPuts(put), _) => {
                 let (sender, connection) =
                     handshake(TokioExecutor::new(), TokioIo::new(connect(*address).await)).await.unwrap();
                 tokio::spawn(connection);
-                Client::Etcd(sender)
+                Client::Etcd(sender, put)
             }
         });
     }
@@ -119,9 +125,20 @@ async fn clients(addresses: &[SocketAddr], requests: Requests, count: usize) -> 
 }
 
 pub fn measure(cluster: &Cluster, requests: Requests, count: usize, time: Duration) -> Measured {
+    measure_at(cluster, &cluster.addresses, requests, count, time)
+}
+
+/// The clients connect only to these servers of the cluster.
+pub fn measure_at(
+    cluster: &Cluster,
+    addresses: &[SocketAddr],
+    requests: Requests,
+    count: usize,
+    time: Duration,
+) -> Measured {
     static NUMBER: AtomicU64 = AtomicU64::new(1);
     tokio::runtime::Builder::new_current_thread().enable_all().build().unwrap().block_on(async {
-        let clients = clients(&cluster.addresses, requests, count).await;
+        let clients = clients(addresses, requests, count).await;
         let (start, cpu) = (Instant::now(), cluster.cpu());
         let work = |mut client: Client| {
             tokio::spawn(async move {

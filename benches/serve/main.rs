@@ -1,17 +1,18 @@
 //! The included systems as three real servers with fsync: throughput and latency, Raft beside etcd, the time to a new
-//! leader, the cost of tracing, growth, and the cache beside Redis.
+//! leader, the cost of tracing, growth, the cache beside Redis, and writes beside both peers.
 //!
 //! `cargo bench --bench serve -- [--binary PATH] [--etcd PATH] [--redis PATH] [--only WORD] [--seconds N] [--clients N]
-//! [--reads N]`
+//! [--reads N] [--baseline PATH]`
 
 #![expect(clippy::disallowed_methods, reason = "benchmarks measure time")]
 
 mod cluster;
 mod load;
 mod pipelines;
+mod writes;
 
 use cluster::Cluster;
-use load::{Measured, Requests, VALUE, key, measure};
+use load::{Measured, Put, Requests, VALUE, key, measure};
 use std::io::{BufRead, BufReader, Write};
 use std::net::TcpStream;
 use std::time::{Duration, Instant};
@@ -24,6 +25,7 @@ fn words(text: &str) -> Vec<String> {
 }
 
 const SET: Requests = Requests::Resp(|n| vec!["SET".to_owned(), key(n), String::from_utf8_lossy(&VALUE).into_owned()]);
+const PUT: Requests = Requests::EtcdPuts(|n| Put { key: key(n), value: &VALUE });
 const GET: Requests = Requests::Resp(|n| vec!["GET".to_owned(), key(n)]);
 const TRANSFER: Requests = Requests::Resp(|n| {
     words(&format!(
@@ -91,10 +93,14 @@ fn main() {
     }
     if let Some(etcd) = option("--etcd").filter(|_| wanted("etcd", "")) {
         let (ours, theirs) = (Cluster::causet(&bench.binary, "raft", None), Cluster::etcd(&etcd));
-        bench.compare([("etcd put", &theirs, Requests::EtcdPuts), ("raft SET", &ours, SET)]);
+        bench.compare([("etcd put", &theirs, PUT), ("raft SET", &ours, SET)]);
     }
     if let Some(redis) = option("--redis").filter(|_| wanted("redis", "")) {
         pipelines::compare(&bench.binary, &redis, number("--reads", 10_000_000) as u32, TURNS);
+    }
+    if wanted("writes", "") {
+        let peers = writes::Peers { redis: option("--redis"), etcd: option("--etcd"), baseline: option("--baseline") };
+        writes::compare(&bench.binary, &peers, bench.time);
     }
     for sample in ["0.01", "1"].into_iter().filter(|sample| wanted("tracing", &format!("tracing-{sample}"))) {
         let [plain, traced] = [None, Some(sample)].map(|sample| Cluster::causet(&bench.binary, "raft", sample));
