@@ -80,6 +80,18 @@ pub(super) fn end_with_sigterm(context: &Context) -> Result<(), String> {
     end_with(tokio::signal::unix::SignalKind::terminate(), "SIGTERM", context)
 }
 
+/// A write beyond `ulimit -f` raises SIGXFSZ, which kills a program without a word. From here on, the write fails instead.
+#[cfg(all(unix, feature = "serve"))]
+pub(super) fn survive_sigxfsz() -> Result<(), String> {
+    let fail = |error: std::io::Error| format!("SIGXFSZ can't be handled: {error}");
+    let runtime = tokio::runtime::Builder::new_current_thread().enable_all().build().map_err(fail)?;
+    let _context = runtime.enter();
+
+    // The handler stays when its listener is dropped.
+    let kind = tokio::signal::unix::SignalKind::from_raw(nix::libc::SIGXFSZ);
+    tokio::signal::unix::signal(kind).map(drop).map_err(fail)
+}
+
 /// A terminal that closes sends SIGHUP. It is handled from here on, unless it is ignored, as under `nohup`.
 #[cfg(all(unix, any(feature = "collect", feature = "probe", feature = "serve")))]
 pub(super) fn end_with_sighup(context: &Context) -> Result<(), String> {

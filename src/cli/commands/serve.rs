@@ -123,6 +123,8 @@ pub(in crate::cli) fn run(args: &Arguments, global: &Global) -> Result<u8, Strin
     limits::serve(&without_progress, |context| {
         #[cfg(unix)]
         limits::end_with_sigterm(context)?;
+        #[cfg(unix)]
+        limits::survive_sigxfsz()?;
         runtime::serve(system, &options, &|| context.stopped().is_some(), tell).map(|()| 0)
     })
 }

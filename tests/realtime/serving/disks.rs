@@ -42,15 +42,13 @@ fn a_torn_tail_is_cut_off_and_lost_data_is_noticed() {
 fn a_full_disk_halts_the_server_and_loses_nothing() {
     let (data, value) = (Desk::new(), "v".repeat(50_000));
     let (plain, mut limited) = (serve("raft", &data, &[]), Command::new("sh"));
-    limited
-        .args(["-c", "trap '' XFSZ; ulimit -f 2048; exec \"$@\"", "sh"])
-        .arg(plain.get_program())
-        .args(plain.get_args());
+    limited.args(["-c", "ulimit -f 2048; exec \"$@\"", "sh"]).arg(plain.get_program()).args(plain.get_args());
     let server = Server::start(&mut limited);
     let mut client = server.connect().ready();
     let acknowledged = (0..100).take_while(|key| client.say(&format!("SET {key} {value}")) == "+OK").count();
     let (code, said) = server.ended();
     assert!(code == Some(2) && said.contains("n1 halts: can't write to") && acknowledged > 10, "{acknowledged} {said}");
+    assert!(said.contains("file size limit"), "{said}");
     // As if the disk had filled up while the log was copied.
     data.write("log.new", format!("causet-wal{value}"));
     let server = Server::start(&mut serve("raft", &data, &[]));

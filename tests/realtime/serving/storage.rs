@@ -145,6 +145,28 @@ fn a_kill_during_a_large_commit_applies_each_write_once() {
     }
 }
 
+/// The keys are more than one step deletes. The cache has some of them in memory when they expire.
+#[test]
+fn keys_that_expire_together_are_gone_at_once_and_after_a_restart() {
+    const KEYS: usize = 3000;
+    for system in ["raft", "cache"] {
+        let data = Desk::new();
+        let server = filled(system, &data);
+        let mut client = server.connect().ready();
+        let pairs = Vec::from_iter((0..KEYS).map(|key| format!("e{key} 1")));
+        client.converse(&[(&format!("MSET {}", pairs.join(" ")), "+OK"), ("GET e999", "1"), ("MULTI", "+OK")]);
+        (0..KEYS).for_each(|key| assert_eq!(client.say(&format!("PEXPIRE e{key} 1")), "+QUEUED"));
+        client.say("EXEC");
+
+        until("a key expires", || client.say("GET e0") == "$-1");
+        client.converse(&[("GET e999", "$-1"), ("INCR e998", ":1"), ("PERSIST e997", ":0"), ("DBSIZE", ":13")]);
+        drop(server);
+
+        let server = Server::start(&mut serve(system, &data, &[]));
+        server.connect().ready().converse(&[("MGET e997 e998 e999", "$-1 1 $-1"), ("DBSIZE", ":13")]);
+    }
+}
+
 /// A limit on the size of files makes writes fail as a full disk does. The log stays below it.
 #[test]
 fn a_full_database_halts_the_server_and_loses_nothing() {
@@ -153,10 +175,7 @@ fn a_full_database_halts_the_server_and_loses_nothing() {
         let data = Desk::new();
         let plain = serve("raft", &data, &ON_DISK);
         let mut limited = Command::new("sh");
-        limited
-            .args(["-c", "trap '' XFSZ; ulimit -f 20000; exec \"$@\"", "sh"])
-            .arg(plain.get_program())
-            .args(plain.get_args());
+        limited.args(["-c", "ulimit -f 20000; exec \"$@\"", "sh"]).arg(plain.get_program()).args(plain.get_args());
         let part = |key: usize| value(key)[..value(key).len() / rows].to_owned();
         let pairs = |key: usize| {
             let part = part(key);
@@ -168,6 +187,7 @@ fn a_full_database_halts_the_server_and_loses_nothing() {
         let acknowledged = (0..200).take_while(|&key| client.say(&format!("MSET {}", pairs(key))) == "+OK").count();
         let (code, said) = server.ended();
         assert!(code == Some(2) && said.contains("can't write to") && said.contains("state.redb"), "{said}");
+        assert!(said.contains("file size limit"), "{said}");
 
         let server = Server::start(&mut serve("raft", &data, &[]));
         let mut client = server.connect().ready();

@@ -8,7 +8,7 @@
 
 use std::fmt::Debug;
 use std::ops::Bound;
-use std::sync::{Arc, OnceLock};
+use std::sync::{Arc, Mutex, OnceLock, PoisonError};
 
 /// One version of an ordered map on disk. A read that fails ends the step like a panic, so the node halts without its effects.
 pub trait TableVersion: Debug + Send + Sync {
@@ -42,4 +42,39 @@ pub struct Commit {
     /// Makes this table the root, with this record.
     pub(crate) root: Option<Vec<u8>>,
     pub(crate) committed: Committed,
+}
+
+/// Numbered blocks in a file beside the database. A restart loses them, and their reader has to verify them.
+pub trait ScratchFile: Debug + Send + Sync {
+    /// The last block whose number is at most this one; `None` if it can't be read.
+    fn block(&self, number: u64) -> Option<Vec<u8>>;
+
+    fn bytes(&self) -> u64;
+
+    /// The size that the database had when this file was written.
+    fn database_bytes(&self) -> u64;
+}
+
+/// Receives the file of a [`Spill`], or `None` if it could not be written.
+pub type Spilled = Arc<OnceLock<Option<Box<dyn ScratchFile>>>>;
+
+/// Blocks with ascending numbers. Only the thread that writes them encodes them.
+type Blocks = Box<dyn Iterator<Item = (u64, Vec<u8>)> + Send>;
+
+/// Data that a node moves from memory to a [`ScratchFile`].
+pub struct Spill {
+    /// The mutex keeps `Effects` `Sync`.
+    blocks: Mutex<Blocks>,
+    file: Spilled,
+}
+
+impl Spill {
+    pub(crate) fn new(blocks: impl Iterator<Item = (u64, Vec<u8>)> + Send + 'static, file: Spilled) -> Self {
+        Self { blocks: Mutex::new(Box::new(blocks)), file }
+    }
+
+    pub(crate) fn write_with(self, write: impl FnOnce(Blocks) -> Option<Box<dyn ScratchFile>>) {
+        let file = write(self.blocks.into_inner().unwrap_or_else(PoisonError::into_inner));
+        self.file.get_or_init(|| file);
+    }
 }

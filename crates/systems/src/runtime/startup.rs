@@ -1,6 +1,6 @@
 //! What a server does with its folder before it takes part in the cluster.
 
-use super::disk::Folder;
+use super::disk::{Folder, describe};
 use super::handshake::Handshake;
 use super::options::Layout;
 use super::roster::Roster;
@@ -34,7 +34,7 @@ pub(super) async fn open_folder(
     let in_folder = |text: &dyn std::fmt::Display| format!("{}: {text}", options.data.display());
     let warn = |text: String| tell(ServerNews::Warning(in_folder(&text)));
     let claim = options.claim(about, layout);
-    let mut folder = Folder::open(&options.data, &claim, now(), &warn).map_err(|error| in_folder(&error))?;
+    let mut folder = Folder::open(&options.data, &claim, now(), &warn).map_err(|error| in_folder(&describe(&error)))?;
     if options.rebuild && folder.is_blank() {
         let Some(roster) = inquire(about, layout, handshake, stop, tell).await? else { return Ok(None) };
         folder.inherit(layout.me, roster, now()).map_err(|error| in_folder(&error))?;

@@ -20,7 +20,7 @@ mod mutants;
 mod reads;
 mod table;
 
-use super::common::multi_key::{MultiKv, Update};
+use super::common::multi_key::MultiKv;
 use super::common::{
     Applied, Ask, ClientMessage, Datum, Executed, FLUSH, Index, ROWS, Request, Result, SessionClient, Waiting, answer,
     redirect,
@@ -240,9 +240,10 @@ impl Server {
                 self.step.executed.push((index, command.client, command.sequence));
             }
 
-            if self.raft.is_on_disk() && matches!(&command.change.1, Update::Exec(steps) if steps.deletes_all_keys()) {
+            if keys.is_none() {
                 self.hot.clear();
             }
+            let keys = keys.unwrap_or_default();
             for key in &keys {
                 self.outdate_row(key, out);
                 let stays_cached = self.setup.has(&mutants::NOT_INVALIDATED)

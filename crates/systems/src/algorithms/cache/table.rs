@@ -15,8 +15,8 @@ pub struct Table(Store<MultiKv>);
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Written {
     pub(super) result: Applied<Answer>,
-    /// The keys whose values it may have changed, including those that expired.
-    pub(super) keys: Vec<String>,
+    /// The keys whose values it may have changed, including those that expired; `None` if any key in a database may have.
+    pub(super) keys: Option<Vec<String>>,
 }
 
 impl Table {

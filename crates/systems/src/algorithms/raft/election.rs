@@ -204,6 +204,7 @@ impl<S: StateMachine> Server<S> {
         if !self.enough(answered) && !self.setup.has(&mutants::NO_CHECK_QUORUM) {
             return self.become_follower(self.term, None, out);
         }
+        self.review_trail(out);
         self.abandon_outdated_transfers();
         if let Role::Leader(leader) = &mut self.role {
             leader.progress.values_mut().for_each(|of| of.active = false);

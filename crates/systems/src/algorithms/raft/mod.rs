@@ -5,7 +5,7 @@
 //! Modules: `election` (§5.2, §5.4.1, pre-vote T§9.6, stickiness T§4.2.3), `replication` (§5.3, the commit rule of
 //! §5.4.2), `apply` (the state machine, sessions T§6.3), `reads` (T§6.4), `snapshots` (§7), `members` (§6, T§4,
 //! leadership transfer T§3.10), `rebuild` (after the loss of a disk), `group` (Raft inside the nodes of another system).
-//! `expiry` deletes overdue keys through the log, and `storage` keeps the state on disk. Parts that other systems share are in `common`.
+//! `expiry` deletes overdue keys through the log, `storage` keeps the state on disk, and `trail` old entries. Parts that other systems share are in `common`.
 //!
 //! Deviations: servers that join catch up as learners before the configuration changes, without the rounds of T§4.2.1;
 //! a leader sends entries before they are on its own disk, and counts itself only when they are (T§10.2.1); a leader
@@ -29,6 +29,9 @@ mod snapshots;
 mod storage;
 #[cfg(test)]
 mod tests;
+mod trail;
+#[cfg(test)]
+mod trail_tests;
 
 use super::common::{
     self, Ask, Assembly, ClientMessage, Command, Executed, Index, Kv, Pacing, Request, Result, SessionClient,
@@ -117,6 +120,7 @@ pub struct Server<S: StateMachine = Kv> {
     applied: Index,
     store: Store<S>,
     is_on_disk: bool,
+    is_sweep_scheduled: bool,
     /// The end of the log when the server started.
     recovered: Index,
     role: Role<S>,
@@ -223,6 +227,7 @@ impl<S: StateMachine> Server<S> {
             applied: 0,
             store: Store::default(),
             is_on_disk: false,
+            is_sweep_scheduled: false,
             recovered: 0,
             role: Role::Follower,
             leader: None,
@@ -428,12 +433,14 @@ impl<S: StateMachine> Process for Server<S> {
             NodeInput::Timer(Timer { name: "heartbeat", .. }) => self.heartbeat(out),
             NodeInput::Timer(Timer { name: "quorum", .. }) => self.check_quorum(out),
             NodeInput::Timer(Timer { name: "transfer", .. }) => self.end_transfer(out),
+            NodeInput::Timer(Timer { name: "sweep", .. }) => self.sweep(out),
             NodeInput::Durable(barrier) => {
                 self.log.passed(barrier);
                 self.advance_commit(out);
             }
             NodeInput::Timer(_) | NodeInput::Invoke(_) | NodeInput::Blob { .. } => {}
         }
+        self.schedule_sweep(out);
     }
 
     fn write_state(&self, to: &mut dyn Write) -> Option<fmt::Result> {

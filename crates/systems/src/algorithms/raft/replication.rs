@@ -2,6 +2,7 @@
 
 use super::expiry::PendingExpiry;
 use super::reads::Reader;
+use super::trail::{Trail, TrailGap};
 use super::{Entry, Index, Log, Message, Out, Payload, Record, Result, Role, Server, Waiting, mutants};
 use crate::algorithms::common::{Outgoing, Pacing, Proposals, StateMachine, answer};
 use crate::node::{MILLISECOND, NodeId, Timer};
@@ -54,6 +55,7 @@ pub struct Leader<S: StateMachine> {
     pub change: Option<Change>,
     pub transfer: Option<Transfer>,
     pub expiry: Option<PendingExpiry>,
+    pub trail: Trail,
 }
 
 /// What the leader knows about a follower.
@@ -154,7 +156,7 @@ impl<S: StateMachine> Server<S> {
         let (base, last) = (self.log.base().0, self.log.last().0);
         let Role::Leader(leader) = &mut self.role else { return };
         let Some(of) = leader.progress.get_mut(&to) else { return };
-        if of.next <= base {
+        if of.next < leader.trail.first().unwrap_or(base + 1) {
             if !matches!(of.mode, Mode::Snapshot(_)) {
                 of.mode = Mode::Snapshot(Outgoing::streaming(
                     self.snapshot.index,
@@ -165,24 +167,34 @@ impl<S: StateMachine> Server<S> {
             }
             return;
         }
-        let entries = match &mut of.mode {
+        match &of.mode {
             Mode::Probe { sent: true } | Mode::Snapshot(_) => return,
-            Mode::Probe { sent } => {
-                *sent = true;
-                batch(&self.log, of.next, self.options.pacing)
-            }
             Mode::Replicate { sent } if of.next > last || sent.len() >= WINDOW => return,
-            Mode::Replicate { sent } => {
-                let entries = batch(&self.log, of.next, self.options.pacing);
-                sent.push_back(of.next + entries.len() as Index - 1);
-                entries
+            Mode::Probe { .. } | Mode::Replicate { .. } => {}
+        }
+
+        let entries = if of.next > base {
+            batch(&self.log, of.next, self.options.pacing)
+        } else {
+            match leader.trail.read(of.next) {
+                Ok(entries) => entries,
+                // The next heartbeat tries again.
+                Err(TrailGap::NotWrittenYet) => return,
+                Err(TrailGap::Lost) => {
+                    leader.trail.forget_before(Index::MAX);
+                    return self.send_entries(to, out);
+                }
             }
         };
+
         let prev = of.next - 1;
-        if matches!(of.mode, Mode::Replicate { .. }) {
+        if let Mode::Replicate { sent } = &mut of.mode {
             of.next += entries.len() as Index;
+            sent.push_back(of.next - 1);
+        } else {
+            of.mode = Mode::Probe { sent: true };
         }
-        let known = self.log.term(prev);
+        let known = self.log.term(prev).or_else(|| leader.trail.term(prev));
         self.setup.assert(known.is_some(), "a follower is sent what follows an entry that is known here");
         self.setup.assert(self.commit <= last, "what is committed is in the leader's log");
         let prev = (prev, known.unwrap_or(0));
@@ -214,9 +226,12 @@ impl<S: StateMachine> Server<S> {
                 // A follower that lacks entries will reject this message.
                 Mode::Replicate { .. } if of.matched + 1 < of.next => {
                     let prev = of.next - 1;
-                    let prev = (prev, self.log.term(prev).unwrap_or(0));
+                    let prev = (prev, self.log.term(prev).or_else(|| leader.trail.term(prev)).unwrap_or(0));
                     let (term, commit) = (self.term, self.commit);
                     out.send(peer, Message::Append { term, prev, entries: Vec::new(), commit });
+                }
+                Mode::Replicate { .. } if self.is_on_disk && of.next <= self.log.base().0 => {
+                    self.send_entries(peer, out)
                 }
                 Mode::Replicate { .. } => {}
             }

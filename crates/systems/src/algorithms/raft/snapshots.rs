@@ -1,11 +1,13 @@
 //! Snapshots: the state replaces the log that led to it (§7). Followers that lag too far get one.
 
-use super::{Index, Message, Out, Record, Role, Server, Term, mutants, replication::Mode};
+use super::{Entry, Index, Message, Out, Record, Role, Server, Term, mutants, replication::Mode};
 use crate::algorithms::common::{
     Decoder, Encoder, Interruption, Pacing, Piece, Reassembled, StateMachine, Store, Streamed,
 };
-use crate::node::{NodeId, Quorum};
+use crate::node::database::Spill;
+use crate::node::{LogCheckpoint, NodeId, Quorum};
 use serde::{Deserialize, Serialize};
+use std::collections::VecDeque;
 
 /// A server keeps this many entries before its snapshot, for followers that lag a little.
 const TRAIL: Index = 16;
@@ -50,15 +52,14 @@ impl<S: StateMachine> Server<S> {
         let term = self.log.term(index).unwrap_or(0);
         let snapshot = Snapshot { index, term, config: self.log.config_at(index).clone(), store };
         let before = std::mem::replace(&mut self.snapshot, snapshot);
-        let forgotten = self.log.take_until(self.needed_from(index).max(self.log.base().0));
+        let base = self.log.base();
+        let mut forgotten = self.log.take_until(self.needed_from(index).max(base.0));
         out.note("snapshot", [("index", index.into())]);
 
         if let Some(commit) = commit.map(|commit| self.as_root(commit)) {
-            return out.checkpoint(self.options.compaction.checkpoint(
-                self.records(),
-                Some(commit),
-                (before, forgotten),
-            ));
+            let spill = self.extend_trail(base, &mut forgotten);
+            let checkpoint = self.options.compaction.checkpoint(self.records(), Some(commit), (before, forgotten));
+            return out.checkpoint(LogCheckpoint { spill, ..checkpoint });
         }
         if self.setup.has(&mutants::INDEX_BEFORE_STATE) {
             let store = std::mem::replace(&mut self.snapshot.store, before.store.clone());
@@ -92,6 +93,48 @@ impl<S: StateMachine> Server<S> {
         index - self.options.compaction.trail(wanted.map_while(|index| self.log.get(index)))
     }
 
+    /// Moves the entries after `base`, which have just left the log, to the trail if a follower will need one of them.
+    fn extend_trail(&mut self, base: (Index, Term), forgotten: &mut VecDeque<Entry<S>>) -> Option<Spill> {
+        let needed = self.trim_trail(base.0);
+        let Role::Leader(leader) = &mut self.role else { return None };
+        if needed > forgotten.back()?.index {
+            return None;
+        }
+        Some(leader.trail.extend(base, std::mem::take(forgotten), self.options.piece))
+    }
+
+    /// Drops what no follower needs of the trail, which ends at `base`. Returns the first index that one of its readers needs.
+    fn trim_trail(&mut self, base: Index) -> Index {
+        let Role::Leader(leader) = &mut self.role else { return Index::MAX };
+        leader.trail.enforce_limit();
+
+        let readers = leader.progress.iter().filter(|(follower, _)| leader.trail.has_reader(**follower));
+        let needs = readers.map(|(_, of)| match &of.mode {
+            Mode::Snapshot(outgoing) => outgoing.of() + 1,
+            _ => of.matched + 1,
+        });
+        // A follower that needs an entry that is gone gets another snapshot anyway.
+        let first = leader.trail.first().unwrap_or(base + 1);
+        let needed = needs.filter(|index| *index >= first).min().unwrap_or(Index::MAX);
+
+        leader.trail.forget_before(needed);
+        needed
+    }
+
+    /// Called with each check of the quorum, which shows who has answered.
+    pub(super) fn review_trail(&mut self, out: &Out<'_, S>) {
+        let Role::Leader(leader) = &mut self.role else { return };
+        for (follower, of) in &leader.progress {
+            if of.active && leader.trail.has_reader(*follower) {
+                leader.trail.keep_for(*follower, out.elapsed());
+            }
+        }
+
+        let lags = |follower| leader.progress.get(&follower).is_some_and(|of| of.matched < self.commit);
+        leader.trail.review_readers(out.elapsed(), lags);
+        self.trim_trail(self.log.base().0);
+    }
+
     /// The fewest records from which the server recovers its present state.
     pub(super) fn records(&self) -> Vec<Record<S>> {
         vec![
@@ -113,8 +156,12 @@ impl<S: StateMachine> Server<S> {
     /// A follower that is silent gets the latest snapshot when it returns, so the log need not reach back to an earlier one.
     pub(super) fn abandon_outdated_transfers(&mut self) {
         let Role::Leader(leader) = &mut self.role else { return };
-        for of in leader.progress.values_mut().filter(|of| !of.active && self.options.pacing == Pacing::Paced) {
-            if matches!(&of.mode, Mode::Snapshot(outgoing) if outgoing.of() < self.snapshot.index) {
+        for (follower, of) in &mut leader.progress {
+            let is_silent = !of.active && !leader.trail.has_reader(*follower);
+            if is_silent
+                && self.options.pacing == Pacing::Paced
+                && matches!(&of.mode, Mode::Snapshot(outgoing) if outgoing.of() < self.snapshot.index)
+            {
                 of.mode = Mode::Probe { sent: true };
             }
         }
@@ -177,6 +224,9 @@ impl<S: StateMachine> Server<S> {
         let Mode::Snapshot(outgoing) = &mut of.mode else { return };
         if outgoing.of() != index {
             return;
+        }
+        if self.is_on_disk {
+            leader.trail.keep_for(from, out.elapsed());
         }
         if done {
             of.matched = of.matched.max(index);

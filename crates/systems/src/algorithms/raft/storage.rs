@@ -5,12 +5,14 @@
 //! that a leader has sent.
 //!
 //! A snapshot that arrives is committed bit by bit to a table of its own, which becomes the root with the last piece.
+//!
+//! The rows of keys that have expired together are [swept](Keyspace::sweep) by each server on its own, between its other steps.
 
 use super::{Out, Server, Snapshot};
 use crate::algorithms::common::StateMachine;
-use crate::algorithms::common::keyspace::Keyspace;
-use crate::node::codec;
+use crate::algorithms::common::keyspace::{Keyspace, MAX_DELETIONS};
 use crate::node::database::{Commit, StoredState};
+use crate::node::{MILLISECOND, Timer, codec};
 
 /// Changes are committed once they take this much memory. The more a commit has, the more of them share an inner page of the B-tree.
 const MAX_CHANGED_BYTES: usize = 32 << 20;
@@ -52,10 +54,39 @@ impl<S: StateMachine> Server<S> {
         Ok(())
     }
 
-    /// Whether the changed keys take so much memory that a snapshot is due.
+    /// Whether a snapshot is due because the changed keys take much memory, or to rid the database of the last expired rows.
     pub(super) fn is_commit_due(&mut self) -> bool {
-        self.is_on_disk
-            && self.store.data.keyspace().is_some_and(|keyspace| keyspace.changed_bytes() >= MAX_CHANGED_BYTES)
+        if !self.is_on_disk {
+            return false;
+        }
+
+        let Some(keyspace) = self.store.data.keyspace() else { return false };
+        let had_expired_rows = self.snapshot.store.data.keyspace().is_some_and(|stored| stored.has_expired_rows());
+        keyspace.changed_bytes() >= MAX_CHANGED_BYTES || had_expired_rows && !keyspace.has_expired_rows()
+    }
+
+    /// A sweep waits for the last commit, since its deletions stay in memory until the next one. It also waits for a snapshot
+    /// that is arriving, which that commit would discard.
+    fn may_sweep(&mut self) -> bool {
+        self.store.data.keyspace().is_some_and(|keyspace| keyspace.has_expired_rows() && !keyspace.is_committing())
+            && self.incoming.partial().is_none()
+    }
+
+    pub(super) fn schedule_sweep(&mut self, out: &mut Out<'_, S>) {
+        if !self.is_sweep_scheduled && self.may_sweep() {
+            self.is_sweep_scheduled = true;
+            out.set_timer(Timer::new("sweep"), MILLISECOND);
+        }
+    }
+
+    pub(super) fn sweep(&mut self, out: &mut Out<'_, S>) {
+        self.is_sweep_scheduled = false;
+        if self.may_sweep()
+            && let Some(keyspace) = self.store.data.keyspace()
+        {
+            keyspace.sweep(MAX_DELETIONS);
+            self.snapshot_if_due(self.applied, out);
+        }
     }
 
     /// Begins to commit the present state, which the caller makes the snapshot.

@@ -7,7 +7,7 @@
 
 use super::{Barrier, Part};
 use crate::node::codec;
-use crate::node::database::Commit;
+use crate::node::database::{Commit, Spill};
 use serde::Serialize;
 use std::fmt;
 use std::sync::atomic::AtomicUsize;
@@ -34,6 +34,8 @@ pub struct LogCheckpoint<R = LazyFrame> {
     pub(crate) records: Vec<R>,
     /// Changes of the database, which must be durable before the records replace the log.
     pub(crate) commit: Option<Commit>,
+    /// It is written after the commit, and only if there is one.
+    pub(crate) spill: Option<Spill>,
     /// Receives the size of the encoded records.
     pub(crate) encoded_bytes: Arc<AtomicUsize>,
     /// Outdated data, which takes too long to free within a step. The mutex keeps `Effects` `Sync`.
@@ -48,13 +50,22 @@ impl<R> LogCheckpoint<R> {
         garbage: impl Send + 'static,
     ) -> Self {
         let garbage = Mutex::new(Box::new(garbage) as Box<dyn Send>);
-        Self { log: Part::OWN, after: Barrier(0), urgency: Urgency::Optional, records, commit, encoded_bytes, garbage }
+        Self {
+            log: Part::OWN,
+            after: Barrier(0),
+            urgency: Urgency::Optional,
+            records,
+            commit,
+            spill: None,
+            encoded_bytes,
+            garbage,
+        }
     }
 
     pub(super) fn map<S>(self, record: impl Fn(R) -> S) -> LogCheckpoint<S> {
-        let Self { log, after, urgency, records, commit, encoded_bytes, garbage } = self;
+        let Self { log, after, urgency, records, commit, spill, encoded_bytes, garbage } = self;
         let records = records.into_iter().map(record).collect();
-        LogCheckpoint { log, after, urgency, records, commit, encoded_bytes, garbage }
+        LogCheckpoint { log, after, urgency, records, commit, spill, encoded_bytes, garbage }
     }
 }
 

@@ -344,6 +344,11 @@ impl<'a, M, R> Effects<'a, M, R> {
         self.stored_state.cloned()
     }
 
+    #[cfg(test)]
+    pub(crate) fn take_checkpoints(&mut self) -> Vec<LogCheckpoint<R>> {
+        std::mem::take(&mut self.checkpoints)
+    }
+
     fn write(&mut self, records: Vec<R>, replace: bool) -> Barrier {
         let barrier = self.next_barrier();
         self.list.push(Effect::Persist { barrier, log: Part::OWN, records, replace });

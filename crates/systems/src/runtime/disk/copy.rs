@@ -6,7 +6,7 @@
 //! its commit to the database.
 
 use super::database::Database;
-use super::{LOG, NEW_LOG};
+use super::{LOG, NEW_LOG, scratch};
 use crate::node::{LogCheckpoint, Part};
 use crate::runtime::index::{Change, Index, Label, Place, put};
 use crate::runtime::wal::{Scan, Wal, read_at};
@@ -153,6 +153,9 @@ impl BackgroundCopy {
             let commit = checkpoint.as_mut().and_then(|checkpoint| checkpoint.commit.take());
             if let Some((database, commit)) = database.zip(commit) {
                 database.commit(commit)?;
+            }
+            if let Some(spill) = checkpoint.as_mut().and_then(|checkpoint| checkpoint.spill.take()) {
+                scratch::write(spill, &folder);
             }
 
             let mut index = index_until(&folder, end)?;

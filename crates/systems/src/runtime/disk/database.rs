@@ -1,7 +1,8 @@
 //! The [database](crate::node::database) of a server whose state is on disk, in redb.
 //!
-//! redb verifies its pages only by reading the whole file, which takes too long for a large one. So each row has a checksum of its
-//! key and value, and a key counts as absent only between two intact rows that enclose it.
+//! redb verifies the checksums of its pages only by reading the whole file, so each start does that. Against later damage, each
+//! row has a checksum of its key and value, and a key counts as absent only between two intact rows that enclose it. That does
+//! not cover the inner pages: a wrong page number can lead to intact rows, and so hide others.
 
 use crate::durable::sync_folder;
 use crate::node::database::{Commit, RowChange, StoredState, TableVersion};
@@ -10,7 +11,7 @@ use redb::{Durability, ReadOnlyTable, ReadableDatabase, ReadableTable, TableDefi
 use serde::{Deserialize, Serialize};
 use std::ops::Bound;
 use std::path::{Path, PathBuf};
-use std::sync::Arc;
+use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
 use std::{fmt, fs, io};
 
 pub(super) const FILE: &str = "state.redb";
@@ -20,8 +21,6 @@ const NEW_FILE: &str = "state.redb.new";
 const CACHE_BYTES: usize = 32 << 20;
 /// The pages that so many scattered rows change fit into half of that cache. redb would write and read any others twice.
 const ROWS_PER_TRANSACTION: usize = 1000;
-/// A file up to this size is verified completely when it is opened, which takes about half a second.
-const MAX_VERIFIED_BYTES: u64 = 256 << 20;
 
 /// It has one row.
 const HEAD: TableDefinition<'_, (), &[u8]> = TableDefinition::new("head");
@@ -45,6 +44,8 @@ pub(super) struct Database {
     file: redb::Database,
     path: PathBuf,
     folder: u64,
+    /// Why a commit has failed. It is locked during a commit, so that a reader can wait for the reason.
+    failure: Mutex<Option<String>>,
 }
 
 /// Runs code that uses redb, which may panic on a corrupt page.
@@ -52,7 +53,7 @@ fn attempt<T>(act: impl FnOnce() -> Result<T, redb::Error>) -> io::Result<T> {
     let problem = match guarded(act) {
         Ok(Ok(value)) => return Ok(value),
         Ok(Err(redb::Error::Corrupted(detail))) | Err(detail) => format!("it is corrupt ({detail})"),
-        Ok(Err(redb::Error::Io(error))) => error.to_string(),
+        Ok(Err(redb::Error::Io(error))) => return Err(io::Error::new(error.kind(), format!("{FILE}: {error}"))),
         Ok(Err(error)) => error.to_string(),
     };
     Err(io::Error::other(format!("{FILE}: {problem}")))
@@ -87,10 +88,6 @@ impl Database {
     /// Opens the database of the folder with this id. An empty one replaces a missing one: only the log
     /// shows whether it had data.
     pub(super) fn open(directory: &Path, folder: u64) -> io::Result<Self> {
-        Self::open_verifying(directory, folder, MAX_VERIFIED_BYTES)
-    }
-
-    pub(super) fn open_verifying(directory: &Path, folder: u64, max_verified_bytes: u64) -> io::Result<Self> {
         let path = directory.join(FILE);
         if !path.try_exists()? {
             create(&directory.join(NEW_FILE), folder)?;
@@ -99,14 +96,18 @@ impl Database {
         }
 
         let mut builder = redb::Builder::new();
-        builder.set_cache_size(CACHE_BYTES).set_check_integrity_on_open(path.metadata()?.len() <= max_verified_bytes);
+        builder.set_cache_size(CACHE_BYTES).set_check_integrity_on_open(true);
         let file = attempt(|| Ok(builder.open(&path)?))?;
 
-        let database = Self { file, path, folder };
+        let database = Self { file, path, folder, failure: Mutex::default() };
         if attempt(|| database.head())?.folder != folder {
             return Err(io::Error::other(format!("{FILE}: it is the database of another folder")));
         }
         Ok(database)
+    }
+
+    fn failure(&self) -> MutexGuard<'_, Option<String>> {
+        self.failure.lock().unwrap_or_else(PoisonError::into_inner)
     }
 
     fn head(&self) -> Result<Head, redb::Error> {
@@ -128,6 +129,7 @@ impl Database {
     /// Returns when the commit is durable. Its last transaction makes all of them durable at once.
     pub(super) fn commit(self: &Arc<Self>, commit: Commit) -> io::Result<()> {
         let Commit { table, changes, root, committed } = commit;
+        let mut failure = self.failure();
         attempt(|| {
             let root = root.map(|record| Root { table, record }).or(self.head()?.root);
             let needed = [Some(table), root.as_ref().map(|root| root.table)];
@@ -142,8 +144,8 @@ impl Database {
             }
 
             let mut transaction = self.file.begin_write()?;
-            // Otherwise, the start after a crash reads the whole file.
-            transaction.set_quick_repair(true);
+            // Otherwise, a start takes corruption of this commit for a torn write, and goes back to the one before.
+            transaction.set_two_phase_commit(true);
             write_rows(&transaction, table, changes)?;
             for other in Vec::from_iter(transaction.list_tables()?) {
                 if other.name().parse().is_ok_and(|id| !needed.contains(&Some(id))) {
@@ -157,6 +159,7 @@ impl Database {
             committed.get_or_init(|| version);
             Ok(())
         })
+        .inspect_err(|error| *failure = Some(super::describe(error)))
     }
 }
 
@@ -215,9 +218,14 @@ struct Version {
 impl Version {
     fn read_or_halt<T>(&self, read: impl FnOnce() -> Result<T, redb::Error>) -> T {
         attempt(read).unwrap_or_else(|error| {
-            let directory = self.database.path.parent().unwrap_or(&self.database.path);
+            let directory = self.database.path.parent().unwrap_or(&self.database.path).display();
+            // After a failed write, redb fails each read with an error that does not name the cause.
+            let message = match &*self.database.failure() {
+                Some(cause) => format!("can't write to {directory}: {cause}"),
+                None => format!("can't read from {directory}: {error}"),
+            };
             // Unlike a panic, this adds no location in the source to the message.
-            std::panic::resume_unwind(Box::new(format!("can't read from {}: {error}", directory.display())))
+            std::panic::resume_unwind(Box::new(message))
         })
     }
 }

@@ -7,6 +7,7 @@
 mod copy;
 mod database;
 mod open;
+mod scratch;
 #[cfg(test)]
 mod tests;
 
@@ -64,6 +65,16 @@ pub(super) fn weight(write: &DiskWrite) -> usize {
     match write {
         DiskWrite::Log { frames, .. } => frames.iter().map(|frame| frame.len()).sum(),
         DiskWrite::Blob { name, bytes } => name.len() + bytes.as_ref().map_or(0, Vec::len),
+    }
+}
+
+/// The text of an error. That of the system does not say which limit a file has exceeded.
+pub(super) fn describe(error: &io::Error) -> String {
+    match error.kind() {
+        io::ErrorKind::FileTooLarge => {
+            format!("{error}: it has reached the file size limit of the process (`ulimit -f`) or of the file system")
+        }
+        _ => error.to_string(),
     }
 }
 
@@ -268,7 +279,7 @@ impl Folder {
     /// Does jobs until there are no more senders. After a failure it is unknown what is on the disk, so nothing follows.
     pub(super) fn work(mut self, jobs: &Receiver<Vec<Job>>, done: &dyn Fn(Done)) {
         if let Err(error) = self.work_on(jobs, done) {
-            done(Done::Failed(format!("can't write to {}: {error}", self.path.display())));
+            done(Done::Failed(format!("can't write to {}: {}", self.path.display(), describe(&error))));
         }
         // No thread may write to the folder once its lock is released.
         drop(self.copying.take().map(BackgroundCopy::finish));

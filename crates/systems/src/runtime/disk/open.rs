@@ -187,7 +187,11 @@ impl Folder {
         folder.check_files(warn)?;
         if is_on_disk {
             let database = Database::open(path, folder.index.label.folder);
-            let database = database.map_err(|error| io::Error::other(format!("{error}; {}", claim.remedy)))?;
+            let database = database.map_err(|error| match error.kind() {
+                // The data is intact, and the remedy would discard it.
+                io::ErrorKind::StorageFull | io::ErrorKind::QuotaExceeded | io::ErrorKind::FileTooLarge => error,
+                _ => io::Error::other(format!("{error}; {}", claim.remedy)),
+            })?;
             folder.database = Some(Arc::new(database));
         }
         Ok(folder)

@@ -1,10 +1,10 @@
 //! Folders across restarts, copies of the log, and seeded damage.
 
 use super::*;
-use crate::algorithms::common::keyspace::Keyspace;
-use crate::algorithms::common::multi_key::{EXEC, MultiKv};
-use crate::algorithms::common::{Assembly, Outgoing, Pacing, Reassembled, Request, StateMachine, Store};
-use crate::node::database::Commit;
+use crate::algorithms::common::keyspace::{Keyspace, MAX_DELETIONS};
+use crate::algorithms::common::multi_key::{EXEC, MultiKv, Update};
+use crate::algorithms::common::{Assembly, Datum, Outgoing, Pacing, Reassembled, Request, StateMachine, Store};
+use crate::node::database::{Commit, Spill, Spilled};
 use crate::node::{ClientOperation, Part, Random, codec};
 use causet_checkers::history::Value;
 use std::cell::RefCell;
@@ -193,14 +193,17 @@ fn random_command(random: &mut Random, now_ms: u64) -> <MultiKv as StateMachine>
     let command = if random.chance(0.005) { "FLUSHDB" } else { random.pick(&commands).unwrap() };
     let key = *random.pick(&["", "a", "ab", "b", "#v", "é", "k1", "k2", "k3"]).unwrap();
     let words = command.split(' ').map(|word| match word {
-        "K" => Value::str(key),
-        "V" => Value::str(&random.below(100).to_string()),
-        word => Value::str(word),
+        "K" => key.to_owned(),
+        "V" => random.below(100).to_string(),
+        word => word.to_owned(),
     });
+    transaction([Vec::from_iter(words).join(" ")], now_ms)
+}
 
-    let operation =
-        ClientOperation { key: None, ..ClientOperation::new(EXEC, Value::Nil, Value::list([Value::list(words)])) };
-    let Some(Request::Write(mut command)) = MultiKv::request(&operation) else { panic!("{command} is rejected") };
+fn transaction(commands: impl IntoIterator<Item = String>, now_ms: u64) -> <MultiKv as StateMachine>::Command {
+    let steps = commands.into_iter().map(|command| Value::list(command.split(' ').map(Value::str)));
+    let operation = ClientOperation { key: None, ..ClientOperation::new(EXEC, Value::Nil, Value::list(steps)) };
+    let Some(Request::Write(mut command)) = MultiKv::request(&operation) else { panic!("{operation:?} is rejected") };
     MultiKv::stamp(&mut command, now_ms);
     command
 }
@@ -268,7 +271,133 @@ fn a_state_on_disk_behaves_as_one_in_memory() {
     }
 }
 
-/// A large database is not verified when it is opened.
+/// Commits the state, and returns it as a restart finds it.
+fn reloaded(mut state: MultiKv, database: &Arc<Database>, random: &mut Random) -> MultiKv {
+    database.commit(Commit { root: Some(vec![1]), ..state.0.freeze(random) }).unwrap();
+    let StoredState::Root { table, .. } = database.stored_state().unwrap() else { panic!("no root") };
+    MultiKv(Keyspace::stored_in(&table))
+}
+
+/// The state in memory deletes at once, as earlier releases do with any storage.
+#[test]
+fn the_rows_of_expired_keys_are_never_visible_however_late_they_are_swept() {
+    let path = empty_folder("expired-rows");
+    fs::create_dir_all(&path).unwrap();
+    let database = Arc::new(Database::open(&path, 7).unwrap());
+    let mut random = Random::new(1);
+    let mut in_memory = MultiKv::default();
+    let mut on_disk = reloaded(MultiKv::default(), &database, &mut random);
+    let mut now_ms = 1000;
+    let mut steps_with_expired_rows = 0;
+
+    for step in 0..600 {
+        // Now and then, a new leader's clock is behind.
+        now_ms = if random.chance(0.02) { now_ms - 60 } else { now_ms + 5 };
+        let key = format!("k{}", random.below(20));
+        let command = match random.below(10) {
+            _ if step % 20 == 0 => {
+                let prefix = random.pick(&["k", "k", "j"]).unwrap();
+                transaction((0..MAX_DELETIONS + 60).map(|key| format!("SET {prefix}{key} 1 PX 10")), now_ms)
+            }
+            0 => (key, Update::Append("x".to_owned())),
+            1 => (key, Update::Cas(Datum::Nil, Datum::Int(1))),
+            2 => (key, Update::Delete),
+            _ => random_command(&mut random, now_ms),
+        };
+
+        assert_eq!(on_disk.apply(&command), in_memory.apply(&command), "step {step}");
+        assert!(on_disk.0.keys().eq(in_memory.0.keys()), "step {step}");
+        assert_eq!(on_disk.expiry(0..now_ms + 20), in_memory.expiry(0..now_ms + 20), "step {step}");
+        steps_with_expired_rows += usize::from(on_disk.0.has_expired_rows());
+
+        match random.below(30) {
+            0 | 1 => on_disk.0.sweep(random.below(200) as usize),
+            2 | 3 => on_disk = reloaded(on_disk, &database, &mut random),
+            4 => {
+                assert_eq!(codec::encode(&on_disk), codec::encode(&in_memory), "step {step}");
+                let store = |data: &MultiKv| Store { data: data.clone(), ..Store::default() };
+                let streamed = Outgoing::streaming(1, store(&on_disk), Pacing::Eager).pieces(1 << 20);
+                assert_eq!(streamed, Outgoing::new(1, &store(&in_memory)).pieces(1 << 20), "step {step}");
+            }
+            _ => {}
+        }
+    }
+    assert!(steps_with_expired_rows > 200, "{steps_with_expired_rows}");
+    fs::remove_dir_all(path).unwrap();
+}
+
+#[test]
+fn keys_with_one_deadline_are_deleted_in_bounded_steps() {
+    let path = empty_folder("sweeps");
+    fs::create_dir_all(&path).unwrap();
+    let database = Arc::new(Database::open(&path, 7).unwrap());
+    let mut random = Random::new(1);
+    let mut state = MultiKv::default();
+    state.apply(&transaction((0..3 * MAX_DELETIONS + 1).map(|key| format!("SET {key} 1 PXAT 10")), 0));
+    let mut state = reloaded(state, &database, &mut random);
+
+    state.apply(&state.expiry(0..11).unwrap());
+    assert_eq!((state.0.changed_bytes(), state.0.keys().count()), (0, 0));
+
+    for _ in 0..4 {
+        assert!(state.0.has_expired_rows());
+        state.0.sweep(MAX_DELETIONS);
+        state = reloaded(state, &database, &mut random);
+    }
+    let StoredState::Root { table, .. } = database.stored_state().unwrap() else { panic!("no root") };
+    let rows = Vec::from_iter(table.rows(std::ops::Bound::Unbounded).map(|(key, _)| key));
+    assert_eq!(rows, ["#d", "#t", "#v"]);
+    fs::remove_dir_all(path).unwrap();
+}
+
+#[test]
+fn a_spill_can_be_read_and_leaves_no_file() {
+    let path = empty_folder("spill");
+    fs::create_dir_all(&path).unwrap();
+    fs::write(path.join(database::FILE), [0; 100]).unwrap();
+    let spilled = Spilled::default();
+    scratch::write(Spill::new([(5, vec![1; 3]), (9, vec![2; 4])].into_iter(), spilled.clone()), &path);
+
+    let file = spilled.get().unwrap().as_ref().unwrap();
+    assert_eq!([4, 8, 9].map(|number| file.block(number)), [None, Some(vec![1; 3]), Some(vec![2; 4])]);
+    assert_eq!((file.bytes(), file.database_bytes()), (7, 100));
+    assert_eq!(fs::read_dir(&path).unwrap().count(), 1);
+    fs::remove_dir_all(path).unwrap();
+}
+
+/// The rows that a wrong page number leads to are intact, so their own checksums don't show it.
+#[test]
+fn a_wrong_page_number_is_found_at_the_start_of_a_large_database() {
+    const PAGE_BYTES: usize = 4096;
+    const BRANCH: u8 = 2;
+
+    let path = empty_folder("page-numbers");
+    fs::create_dir_all(&path).unwrap();
+    let database = Arc::new(Database::open(&path, 7).unwrap());
+    let changes = Box::new(|| (0..500).map(|key| (format!("key-{key:04}"), Some(vec![7; 100]))).collect());
+    database.commit(Commit { table: 1, changes, root: Some(Vec::new()), committed: Arc::default() }).unwrap();
+    let mut bytes = fs::read(path.join(database::FILE)).unwrap();
+    drop(database);
+
+    // After a kill, the file may have room that no commit has used yet.
+    let open_large = |bytes: &[u8]| {
+        let mut file = File::create(path.join(database::FILE)).unwrap();
+        file.write_all(bytes).unwrap();
+        file.set_len(300 << 20).unwrap();
+        Database::open(&path, 7).map(drop).map_err(|error| error.to_string())
+    };
+    assert_eq!(open_large(&bytes), Ok(()));
+
+    // In redb's format, a branch has a header, a checksum for each child, and then their page numbers.
+    let branches = bytes.chunks_mut(PAGE_BYTES).filter(|page| page[0] == BRANCH);
+    let widest = branches.max_by_key(|page| page[2]).unwrap();
+    let children = usize::from(widest[2]) + 1;
+    widest[8 + 16 * children + 8 * 5] ^= 1;
+    assert!(open_large(&bytes).is_err_and(|error| error.contains("it is corrupt")));
+    fs::remove_dir_all(path).unwrap();
+}
+
+/// The damage comes after the start, which would have found it.
 #[test]
 fn a_corrupt_row_is_neither_returned_nor_taken_for_absent() {
     use crate::node::guarded;
@@ -285,6 +414,7 @@ fn a_corrupt_row_is_neither_returned_nor_taken_for_absent() {
         let changes = Box::new(move || (0..500).map(row).map(|(key, value)| (key, Some(value))).collect());
         database.commit(Commit { table: 1, changes, root: Some(Vec::new()), committed: Arc::default() }).unwrap();
         drop(database);
+        let database = Arc::new(Database::open(&path, 7).unwrap());
 
         let (key, value) = row(random.below(500));
         let target = if round % 2 == 0 { key.as_bytes() } else { &value };
@@ -296,7 +426,6 @@ fn a_corrupt_row_is_neither_returned_nor_taken_for_absent() {
             file.write_all(&[bytes[at] ^ (1 << random.below(7))]).unwrap();
         }
 
-        let database = Arc::new(Database::open_verifying(&path, 7, 0).unwrap());
         let StoredState::Root { table, .. } = database.stored_state().unwrap() else { panic!("no root") };
         assert!(guarded(|| table.get(&key)).is_err_and(|error| error.contains("it is corrupt")), "round {round}");
         for (key, value) in (0..500).map(row) {

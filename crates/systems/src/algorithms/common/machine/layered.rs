@@ -9,7 +9,7 @@
 //! A read takes the uppermost layer that knows its key. Without a database, `changes` is the whole map. Each layer is persistent
 //! or immutable, so a clone takes constant time.
 
-use super::super::stream::{Chunk, Encoder, bytes_of};
+use super::super::stream::bytes_of;
 use crate::node::codec;
 use crate::node::database::{Committed, RowChange, TableVersion};
 use rpds::RedBlackTreeMapSync;
@@ -64,6 +64,10 @@ impl<V: Clone + Serialize + DeserializeOwned + Send + Sync + 'static, const SECT
 
     pub(super) fn changed_bytes(&self) -> usize {
         self.changed_bytes
+    }
+
+    pub(super) fn is_committing(&self) -> bool {
+        !self.frozen.is_empty()
     }
 
     pub(super) fn get(&self, key: &str) -> Option<Cow<'_, V>> {
@@ -141,11 +145,6 @@ impl<V: Clone + Serialize + DeserializeOwned + Send + Sync + 'static, const SECT
         }))
     }
 
-    pub(super) fn encode(&self, out: &mut Encoder) {
-        let map = self.clone();
-        out.rows(self.len, move |start| Chunk::of(map.rows(start)));
-    }
-
     /// Sets the changes aside until a commit has written them. The result adds them to that commit.
     pub(super) fn freeze(
         &mut self,
@@ -171,7 +170,7 @@ impl<V: Clone + Serialize + DeserializeOwned + Send + Sync + 'static, const SECT
     }
 }
 
-fn decode<V: DeserializeOwned>(bytes: &[u8]) -> V {
+pub(super) fn decode<V: DeserializeOwned>(bytes: &[u8]) -> V {
     postcard::from_bytes(bytes).expect("a table verifies the checksum of each row")
 }
 

@@ -169,12 +169,12 @@ impl From<Datum> for Answer {
 pub struct MultiKv(pub(crate) Keyspace);
 
 impl MultiKv {
-    /// The keys whose values a command may change if it is applied next.
-    pub(crate) fn written_keys(&self, (key, update): &(String, Update)) -> Vec<String> {
+    /// The keys whose values a command may change if it is applied next; `None` if any key in a database may change.
+    pub(crate) fn written_keys(&self, (key, update): &(String, Update)) -> Option<Vec<String>> {
         match update {
-            Update::MultiPut(pairs) => pairs.iter().map(|(key, _)| key.clone()).collect(),
+            Update::MultiPut(pairs) => Some(pairs.iter().map(|(key, _)| key.clone()).collect()),
             Update::Exec(transaction) => transaction.written_keys(&self.0),
-            _ => vec![key.clone()],
+            _ => Some(vec![key.clone()]),
         }
     }
 }

@@ -179,27 +179,25 @@ impl Step {
 impl Transaction {
     pub(super) fn apply(&self, keyspace: &mut Keyspace) -> Vec<StepResult> {
         keyspace.delete_overdue(self.now_ms);
+        // A step sets at most one deadline, so even a server that has no time for sweeps keeps up.
+        keyspace.sweep(self.steps.len());
 
         let mut execution = Execution { keyspace, now_ms: self.now_ms, reply_bytes: 0 };
         self.steps.iter().map(|step| execution.perform(step).unwrap_or_else(StepResult::Failed)).collect()
     }
 
-    pub(crate) fn deletes_all_keys(&self) -> bool {
-        self.steps.contains(&Step::Flush)
-    }
-
-    /// The keys whose values may change if it is applied to this state. Those that it flushes from a database are not listed.
-    pub(super) fn written_keys(&self, keyspace: &Keyspace) -> Vec<String> {
-        let mut keys = if self.deletes_all_keys() && !keyspace.is_stored() {
-            keyspace.keys().collect()
-        } else {
-            keyspace.overdue(self.now_ms)
+    /// The keys whose values may change if it is applied to this state. `None` if it deletes too many from a database to list them.
+    pub(super) fn written_keys(&self, keyspace: &Keyspace) -> Option<Vec<String>> {
+        let mut keys = match self.steps.contains(&Step::Flush) {
+            true if keyspace.is_stored() => return None,
+            true => keyspace.keys().collect(),
+            false => keyspace.overdue(self.now_ms)?,
         };
         keys.extend(self.steps.iter().filter(|step| step.may_change_values()).flat_map(Step::keys).cloned());
 
         keys.sort();
         keys.dedup();
-        keys
+        Some(keys)
     }
 
     /// The size in bytes, for limits. Setting the time does not change it.
