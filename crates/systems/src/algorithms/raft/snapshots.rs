@@ -57,6 +57,7 @@ impl<S: StateMachine> Server<S> {
         out.note("snapshot", [("index", index.into())]);
 
         if let Some(commit) = commit.map(|commit| self.as_root(commit)) {
+            self.renew_unanswered_transfers();
             let spill = self.extend_trail(base, &mut forgotten);
             let checkpoint = self.options.compaction.checkpoint(self.records(), Some(commit), (before, forgotten));
             return out.checkpoint(LogCheckpoint { spill, ..checkpoint });
@@ -91,6 +92,17 @@ impl<S: StateMachine> Server<S> {
         let longest = if self.setup.is_served() { index } else { LONGEST_TRAIL };
         let wanted = (needed.max(index.saturating_sub(longest)) + 1..=index).rev();
         index - self.options.compaction.trail(wanted.map_while(|index| self.log.get(index)))
+    }
+
+    /// A follower that has not answered yet should not begin with a snapshot that the log no longer continues.
+    fn renew_unanswered_transfers(&mut self) {
+        let Role::Leader(leader) = &mut self.role else { return };
+        for (follower, of) in &mut leader.progress {
+            let is_cut_off = matches!(&of.mode, Mode::Snapshot(outgoing) if outgoing.of() < self.log.base().0);
+            if is_cut_off && !leader.trail.has_reader(*follower) {
+                of.mode = Mode::Probe { sent: true };
+            }
+        }
     }
 
     /// Moves the entries after `base`, which have just left the log, to the trail if a follower will need one of them.

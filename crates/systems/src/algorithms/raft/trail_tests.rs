@@ -74,7 +74,9 @@ impl Group {
         group.tick("election", 1000);
         group.deliver(|parcel| parcel.to != LAGGARD);
         group.tick("quorum", 0);
-        group.write_mebibytes(40);
+
+        // The log no longer continues the first snapshot that the laggard was offered.
+        group.write_mebibytes(110);
         assert!(group.spills.is_empty(), "nothing is kept for a server that is down");
 
         for _ in 0..3 {
