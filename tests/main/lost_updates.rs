@@ -42,6 +42,8 @@ fn accepting(operations: &str, anomaly: &str) -> Desk {
 fn an_accepted_read_hides_no_lost_update() {
     for (read, anomaly, updates) in [
         ("put 1, put 2, get 1", "stale-read", "cas 2 7, cas 2 8"),
+        ("put 1, put 2, get 1", "stale-read", "cas 1 7"),
+        ("put 1, get null", "lost-write", "cas null 2"),
         ("cas null 1, get null", "lost-write", "cas null 2"),
     ] {
         let desk = accepting(read, anomaly);
@@ -60,6 +62,7 @@ fn a_released_entry_keeps_accepting_the_lost_update_that_it_names() {
     for operations in [updates, &format!("{updates}, put 3, cas 3 4, cas 3 5"), &format!("{updates}, put 3, get 2")] {
         accepting(operations, "stale-read").run("gate").exits(0).omits("no longer occurs");
     }
+    accepting("put 1, put 2, cas 1 7", "stale-read").run("gate").exits(0);
     accepting("cas null 1, cas null 2", "lost-write").run("gate").exits(0);
 }
 

@@ -192,7 +192,8 @@ fn names_of_registers_meet_their_definitions() {
             match &*found.anomaly {
                 "lost-update" => {
                     let replaced = |write| found.written(write).and(found.seen(write));
-                    replaced(from).is_some() && replaced(from) == replaced(to.unwrap())
+                    replaced(from).is_some()
+                        && (replaced(from) == replaced(to.unwrap()) || found.is_replaced(from, to.unwrap()))
                 }
                 "stale-read" if found.example.because.iter().any(|step| step.kind == Conclusion::FORMERLY_UNNAMED) => {
                     let newer = to.unwrap();

@@ -179,10 +179,12 @@ impl Violated<'_> {
         self.first_to_meet(definition)
     }
 
-    /// A conditional write reads too. If it missed another one that replaced the same value, that is more than a wrong read.
+    /// A conditional write reads too. If it succeeded on an outdated value, it has destroyed the write that it missed.
     fn as_lost_update(&self, found: &Conclusion) -> Option<Conclusion> {
         match found.name() {
-            AnomalyName::StaleRead | AnomalyName::LostWrite => updates::lost_update(self, found.operation),
+            AnomalyName::StaleRead | AnomalyName::LostWrite => {
+                updates::lost_update(self, found.operation).or_else(|| updates::overwrite(self, found))
+            }
             _ => None,
         }
     }

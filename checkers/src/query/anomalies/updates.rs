@@ -1,4 +1,5 @@
 //! Lost updates: two conditional writes replaced the same value or version, and it was not written again between them.
+//! Or one succeeded although another write had replaced what it expected.
 
 use super::{Violated, short};
 use crate::explain::{AnomalyName, Conclusion, Sentence};
@@ -33,6 +34,13 @@ pub(super) fn lost_update(object: &Violated<'_>, write: u32) -> Option<Conclusio
         .cite(write, format!(" and {}", object.call(write)))
         .cite(source, format!(" both replaced {what}"));
     Some(Conclusion::new(AnomalyName::LostUpdate, write, Some(rival), sentence))
+}
+
+/// The lost update in a `stale` result, if that is the success of a conditional write.
+pub(super) fn overwrite(object: &Violated<'_>, stale: &Conclusion) -> Option<Conclusion> {
+    replaced_by(object, stale.operation)?;
+    let sentence = object.missed(object.result(stale.operation), stale.other?, stale.operation);
+    Some(Conclusion::new(AnomalyName::LostUpdate, stale.operation, stale.other, sentence))
 }
 
 #[derive(PartialEq)]
