@@ -77,3 +77,13 @@ def test_an_expected_failure_is_not_blamed_for_another_test(tmp_path: Path) -> N
     text = (tmp_path / "text").read_text(encoding="utf-8")
     assert "the command failed" in text
     assert "stale read" not in text
+
+
+def test_a_failed_assertion_names_its_unittest(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:
+    monkeypatch.delenv("PYTEST_CURRENT_TEST")
+    case = "import unittest\nclass Store(unittest.TestCase):\n    def test_it(self): test_reads()\n"
+    (tmp_path / "test_store.py").write_text(RECORD.format(result=1, ending="assert_holds()") + case, encoding="utf-8")
+
+    command = [causet.executable(), "gate", "--run", "--report=junit=junit", "--", sys.executable, "-m", "unittest"]
+    assert subprocess.run(command, cwd=tmp_path, capture_output=True).returncode == 1
+    assert "test_store.Store.test_it" in (tmp_path / "junit").read_text(encoding="utf-8")
