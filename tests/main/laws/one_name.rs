@@ -161,3 +161,86 @@ fn what_is_accepted_for_a_path_does_not_excuse_its_route() {
     desk.write("head", traffic(WORDS, Naming::PathWithRoute, [errors; 2]));
     desk.run("gate").exits(1).says(ROUTE);
 }
+
+const PAGES: [&str; 6] = ["GET /d/intro", "GET /d/setup", "GET /d/faq", "GET /d/legal", "GET /d/about", "GET /d/news"];
+
+/// Twenty requests for each page. Those for one page may have a regression.
+fn pages(naming: Naming, broken: Option<(&str, Regression)>) -> String {
+    let mut spans = Vec::new();
+    for (number, page) in (1..=120_u64).zip(PAGES.into_iter().cycle()) {
+        let (id, start) = (10 * number, number * 1000 * MS);
+        let name = if naming == Naming::Route { "GET /d/{page}" } else { page };
+        let mut request = Sketch::new(id, name, start, start + 9 * MS).of("web", SERVER).with("url.path", &page[4..]);
+        if naming != Naming::Path {
+            request = request.with("http.route", "/d/{page}");
+        }
+
+        if broken != Some((page, Regression::NoPermit)) {
+            spans.push(Sketch::new(id + 1, "permit", start + MS, start + 2 * MS).of("web", CLIENT).below(&request));
+        }
+        let status = if broken == Some((page, Regression::Errors)) { 500 } else { 200 };
+        spans.push(request.with("http.response.status_code", status));
+    }
+    spans.iter().map(Sketch::line).collect()
+}
+
+#[test]
+fn a_route_does_not_dilute_the_finding_of_one_path() {
+    let severe = "[analyze]\nfail-on = 'high'\n";
+    let broken = |page| pages(Naming::PathWithRoute, Some((page, Regression::Errors)));
+    let desk = desk(severe);
+    desk.write("head", broken(PAGES[0]));
+    desk.run("gate").exits(1).says(PAGES[0]);
+
+    desk.run("baseline write").exits(0);
+    desk.run("gate").exits(0).omits("no longer occurs");
+    desk.write("head", broken(PAGES[1]));
+    desk.run("gate").exits(1).says(PAGES[1]);
+
+    let suppression = "[[suppress]]\nrule = 'error-status'\noperation = 'GET /d/{page}'\nreason = 'known'";
+    desk.write("causet.toml", [severe, suppression].concat());
+    desk.run("gate head").exits(0);
+}
+
+#[test]
+fn a_call_that_one_path_of_a_route_has_lost_fails_the_snapshot() {
+    for (before, after) in [(Naming::PathWithRoute, Naming::PathWithRoute), (Naming::Path, Naming::Route)] {
+        let desk = desk(&expecting("unbroken()"));
+        desk.write("head", pages(before, None));
+        desk.run("baseline structure").exits(0);
+        desk.write("head", pages(after, None));
+        desk.run("gate").exits(0);
+
+        desk.write("head", pages(after, Some((PAGES[3], Regression::NoPermit))));
+        desk.run("gate").exits(1).says("permit");
+        desk.run("baseline structure").exits(0);
+        desk.run("gate").exits(0);
+    }
+}
+
+#[test]
+fn the_lines_of_a_caller_follow_its_renamed_callee() {
+    let calling = |names: &[&'static str]| {
+        let mut spans = Vec::new();
+        for number in 1..=10_u64 {
+            let (id, start) = (10 * number, number * 1000 * MS);
+            let home = Sketch::new(id, "GET /home", start, start + 50 * MS).of("front", SERVER);
+            for (at, name) in (1..).zip(names) {
+                let start = start + 5 * at * MS;
+                spans.push(Sketch::new(id + at, name, start, start + MS).of("web", SERVER).below(&home));
+            }
+            spans.push(home);
+        }
+        spans.iter().map(Sketch::line).collect::<String>()
+    };
+
+    for count in [1, 2] {
+        let desk = desk(&expecting("unbroken()"));
+        desk.write("head", calling(&WORDS[..count]));
+        desk.run("baseline structure").exits(0);
+        for calls in 0..=3 {
+            desk.write("head", calling(&[ROUTE; 3][..calls]));
+            desk.run("gate").assert_exit(&[i32::from(calls != count)], (count, calls));
+        }
+    }
+}

@@ -1,33 +1,14 @@
 //! Keeps the baselines and suppressions of 0.1.1 valid. Some of its detectors named a span inside a process, where they now name
 //! the span with which the request entered it. And it could blame a visit for the error of its call, where the call is named now.
-//!
-//! Those of 0.1.7 and earlier may name a concrete path, where a finding now names its route.
 
-use crate::plan::Plan;
 use causet_report::compat::Finding;
 use causet_report::outcome::{SpanRef, fingerprint};
 use causet_traces::calls::Family;
-use causet_traces::ids::templates;
-use causet_traces::store::repair::RoutedName;
 use causet_traces::store::{SpanKind, SpanStore, StoredSpan};
 use std::collections::{BTreeMap, BTreeSet};
 
 const ABOUT_CALLS: [&str; 3] = ["sequential-calls", "fan-out", "concurrency-limit"];
 const ABOUT_ERRORS: &str = "exception-cascade";
-
-/// Whether the baseline or a suppression accepts a finding under the recorded or guessed name of a path. Such a path stays an
-/// operation of its own: what is accepted for it must not excuse the rest of its route.
-pub(super) fn is_accepted_path(plan: &Plan) -> impl Fn(RoutedName<'_>) -> bool {
-    let entries = plan.baseline.iter().flat_map(|known| &known.entries);
-    let places: BTreeSet<&str> = entries.map(|entry| entry.place.as_str()).collect();
-
-    move |name| {
-        let mut aliases = templates(name.recorded).chain([name.recorded.to_owned()]);
-        !places.is_empty()
-            && aliases.any(|alias| alias != name.routed && places.contains(&*format!("{} {alias}", name.service)))
-            || plan.suppressions.iter().any(|suppression| suppression.singles_out(name))
-    }
-}
 
 /// What is inside the visits of one operation.
 #[derive(Default)]

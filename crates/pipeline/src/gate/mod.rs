@@ -7,6 +7,7 @@ pub(super) mod baseline;
 pub(super) mod command;
 mod earlier_names;
 mod observations;
+mod paths;
 pub mod plan;
 pub mod presence;
 mod rules;

@@ -1,6 +1,7 @@
 //! What the configuration and the baseline of a gate say about findings.
 
 use super::earlier_names::InnerNames;
+use super::paths::RoutedPaths;
 use crate::Context;
 use crate::plan::Plan;
 use crate::survey::Rules;
@@ -12,6 +13,7 @@ use causet_report::outcome::{Finding, Gate, Report};
 pub(super) struct ConfiguredRules<'a> {
     pub plan: &'a Plan,
     pub inner_names: &'a InnerNames,
+    pub paths: &'a RoutedPaths,
     pub context: &'a Context,
 }
 
@@ -41,6 +43,10 @@ impl Rules for ConfiguredRules<'_> {
 
     fn follows_messages(&self) -> bool {
         self.plan.expectations.iter().any(|planned| planned.that.follows_messages())
+    }
+
+    fn add_recorded(&self, findings: &mut Vec<compat::Finding>, recorded: Vec<compat::Finding>) {
+        self.paths.add_hidden(findings, recorded, self.plan);
     }
 
     fn adjust(&self, findings: &mut [compat::Finding]) {

@@ -166,7 +166,7 @@ impl Run<'_> {
                     );
                     self.warn(path.clone(), format!("version 1 has only handlers; {advice}"));
                 }
-                self.compare_handlers(committed, &visible, path);
+                self.compare_handlers(&committed.with_routed_calls(&visible), &visible, path);
             }
             StructureCheck::ByTest { committed, run } => self.compare_tests(committed, run, path),
         }

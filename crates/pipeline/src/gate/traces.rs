@@ -1,8 +1,8 @@
 //! Judges the traces of a gate by detectors and expectations, and applies suppressions and the baseline.
 
 use super::Run;
-use super::earlier_names::is_accepted_path;
 use super::observations::Observations;
+use super::paths::{RoutedPaths, is_accepted_path};
 use super::rules::ConfiguredRules;
 use super::selection;
 use super::structure::StructureCheck;
@@ -49,6 +49,7 @@ impl Run<'_> {
         };
 
         let mut survey = Survey::default();
+        let mut paths = RoutedPaths::default();
         let mut observations = Observations::default();
         let (mut overview, mut repairs, mut shown) = (None, Vec::new(), None);
         let mut structure = self.structure_check();
@@ -85,6 +86,10 @@ impl Run<'_> {
             observations.add(plan, store, graph.family());
             let routed = store.routed(context.routes(), is_accepted_path(plan));
             let routed_graph = matches!(routed.store, Cow::Owned(_)).then(|| CausalOutline::new(&routed.store));
+            let as_recorded = routed_graph.is_some().then(|| {
+                paths.add(store, &routed.store);
+                Survey::of(store, graph, policy, context.stop())
+            });
             let store = &*routed.store;
             let graph = routed_graph.as_ref().unwrap_or(graph);
 
@@ -104,7 +109,11 @@ impl Run<'_> {
             }
 
             carriers += run.unchecked_carriers(read);
-            survey.merge(Survey::of(store, graph, policy, context.stop()));
+            let mut group = Survey::of(store, graph, policy, context.stop());
+            if let Some(recorded) = as_recorded {
+                group.add_recorded(recorded);
+            }
+            survey.merge(group);
             observations.add_inner_names(plan, store, graph.family());
             if is_divided && context.has_page() {
                 shown.get_or_insert_with(|| store.clone());
@@ -137,7 +146,7 @@ impl Run<'_> {
             return;
         }
 
-        let rules = ConfiguredRules { plan, inner_names: &observations.inner_names, context };
+        let rules = ConfiguredRules { plan, inner_names: &observations.inner_names, paths: &paths, context };
         let worst = survey.conclude(Baseline::default(), policy, &rules, context, &mut self.report);
         // Expectations only count findings that are neither known nor suppressed; they can be known or suppressed
         // themselves.

@@ -45,6 +45,9 @@ pub(crate) trait Rules {
         false
     }
 
+    /// Adds those findings by recorded names that the findings by route would hide.
+    fn add_recorded(&self, _findings: &mut Vec<compat::Finding>, _recorded: Vec<compat::Finding>) {}
+
     /// Gives ranked findings their configured names and severities, and leaves them ranked.
     fn adjust(&self, _findings: &mut [compat::Finding]) {}
 
@@ -106,7 +109,8 @@ impl Survey {
         if let Some(base) = baseline.profile.filter(|_| policy.purpose == Purpose::Diff) {
             conclude_diff(base, &self.profile, policy.filter, report);
         } else {
-            join_with_causes(detected(&self.tallies, baseline, policy, rules), &mut report.analysis);
+            let recorded = self.as_recorded.as_ref().map(|survey| &survey.tallies);
+            join_with_causes(detected(&self.tallies, recorded, baseline, policy, rules), &mut report.analysis);
             policy.filter.hide_findings(report);
         }
     }
@@ -117,8 +121,17 @@ fn all_servers(tallies: &Tallies, policy: &Policy<'_>) -> Option<ServerAccount> 
 }
 
 /// The findings of the detectors, ranked.
-fn detected(tallies: &Tallies, baseline: Baseline<'_>, policy: &Policy<'_>, rules: &dyn Rules) -> Vec<Finding> {
+fn detected(
+    tallies: &Tallies,
+    recorded: Option<&Tallies>,
+    baseline: Baseline<'_>,
+    policy: &Policy<'_>,
+    rules: &dyn Rules,
+) -> Vec<Finding> {
     let mut findings = tallies.judge(baseline.tallies, policy.thresholds);
+    if let Some(recorded) = recorded {
+        rules.add_recorded(&mut findings, recorded.judge(baseline.tallies, policy.thresholds));
+    }
     findings.retain(|finding| rules.is_enabled(&finding.rule));
     rules.adjust(&mut findings);
     findings.extend(tallies.short_faults(policy.thresholds).into_iter().filter(|short| rules.is_enabled(&short.rule)));
@@ -235,7 +248,8 @@ impl Conclusion<'_> {
         }
 
         let worst_case = self.survey.worst_case.as_ref().map(|tallies| {
-            let mut findings = detected(tallies, self.baseline, self.policy, self.rules);
+            let recorded = self.survey.as_recorded.as_ref().and_then(|survey| survey.worst_case.as_ref());
+            let mut findings = detected(tallies, recorded, self.baseline, self.policy, self.rules);
             findings.retain(|finding| self.policy.filter.shows(finding));
             self.rules.unexcused(findings)
         });

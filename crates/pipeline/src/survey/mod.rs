@@ -40,6 +40,8 @@ pub(crate) struct Survey {
     tallies: Tallies,
     /// The tallies if all undecided spans have failed; `None` if there are none, or no verdict depends on them.
     worst_case: Option<Tallies>,
+    /// The tallies by the recorded names of spans; `None` if no route has replaced one. Only a gate counts them.
+    as_recorded: Option<Box<Survey>>,
     /// Only partitions count these two, since one group has exact durations.
     totals: Totals,
     calls: CallTotals,
@@ -83,6 +85,18 @@ impl Survey {
         survey
     }
 
+    /// Adds the survey of the same traces before routes have replaced their names.
+    pub(crate) fn add_recorded(&mut self, recorded: Self) {
+        let Self { tallies, worst_case, .. } = recorded;
+        self.as_recorded = Some(Box::new(Self { tallies, worst_case, ..Self::default() }));
+    }
+
+    fn take_recorded(&mut self) -> Box<Self> {
+        self.as_recorded.take().unwrap_or_else(|| {
+            Box::new(Self { tallies: self.tallies.clone(), worst_case: self.worst_case.clone(), ..Self::default() })
+        })
+    }
+
     /// Counts repaired traces that others are compared with.
     pub(crate) fn of_reference(store: &SpanStore, family: &Family, policy: &Policy<'_>) -> Self {
         let tallies = match policy.purpose {
@@ -106,11 +120,18 @@ impl Survey {
     }
 
     /// Adds the survey of other traces, which was made with the same policy.
-    pub(crate) fn merge(&mut self, other: Self) {
+    pub(crate) fn merge(&mut self, mut other: Self) {
+        if self.as_recorded.is_some() || other.as_recorded.is_some() {
+            let mut recorded = self.take_recorded();
+            recorded.merge(*other.take_recorded());
+            self.as_recorded = Some(recorded);
+        }
+
         let Self {
             extent,
             tallies,
             worst_case,
+            as_recorded: _,
             totals,
             calls,
             profile,

@@ -38,6 +38,11 @@ impl<'a> RequestName<'a> {
     }
 }
 
+/// Whether a name has this concrete path.
+pub(super) fn has_path(name: &str, path: &str) -> bool {
+    RequestName::parse(name).is_some_and(|name| name.path.unwrap_or(name.route) == path)
+}
+
 /// The names of the handlers and calls in a file, or in one of its tests.
 #[derive(Default)]
 pub(super) struct FileNames(BTreeSet<String>);

@@ -34,6 +34,10 @@ struct Numbering<'a> {
     classes: &'a Classes,
     texts: IndexSet<Rc<str>, RandomState>,
     handlers: Vec<Option<usize>>,
+    /// By the number of a handler: [`Names::paths_in_file`].
+    paths_in_file: HashMap<usize, Vec<&'a str>>,
+    /// By class: [`Names::replaced_name`].
+    replaced: HashMap<usize, Option<usize>>,
     /// By the classes of a call and of the visit that answered it.
     calls: HashMap<(usize, Option<usize>), Numbered>,
 }
@@ -45,7 +49,17 @@ impl Numbering<'_> {
             return self.texts.insert_full(self.names.of_handler(visit).text).0;
         }
         let known = &mut self.handlers[self.classes.of(visit)];
-        *known.get_or_insert_with(|| self.texts.insert_full(self.names.of_handler(visit).text).0)
+        let handler = *known.get_or_insert_with(|| self.texts.insert_full(self.names.of_handler(visit).text).0);
+
+        // A file from before the spans were named after their route still has its paths.
+        let paths = self.paths_in_file.entry(handler).or_insert_with(|| self.names.paths_in_file(&self.texts[handler]));
+        let path = if paths.is_empty() { None } else { self.names.requested(visit, paths) };
+        path.map_or(handler, |name| self.texts.insert_full(name.into()).0)
+    }
+
+    fn of_path(&mut self, visit: StoredSpan<'_>) -> Option<usize> {
+        let number = || Some(self.texts.insert_full(self.names.replaced_name(visit)?.into()).0);
+        *self.replaced.entry(self.classes.of(visit)).or_insert_with(number)
     }
 
     fn of_call(&mut self, call: StoredSpan<'_>, calls: &Family) -> Numbered {
@@ -127,6 +141,8 @@ impl Structure {
             classes,
             texts: IndexSet::default(),
             handlers: vec![None; classes.count()],
+            paths_in_file: HashMap::default(),
+            replaced: HashMap::default(),
             calls: HashMap::default(),
         };
         let mut structure = Self { names_tests: store.key(TestRuns::NAME_KEY).is_some(), ..Self::default() };
@@ -151,6 +167,9 @@ impl Structure {
                 counted.add_visit(span, made, has_succeeded[span], calls);
                 if has_succeeded[span] {
                     counted.add_calls(span, made, &clocks);
+                    if let Some(path) = numbering.of_path(span) {
+                        counted.add_path(path, made, &numbering.texts);
+                    }
                     if let Some(test) = tests.of(span) {
                         counted.add_origin(test, made, &places);
                     }
@@ -312,6 +331,16 @@ impl<'a> Counted<'a> {
                 }
             }
             None => {}
+        }
+    }
+
+    fn add_path(&mut self, path: usize, made: &[Made<'_>], texts: &IndexSet<Rc<str>, RandomState>) {
+        let path = self.handler.paths.entry(texts[path].to_string()).or_default();
+        path.visits += 1;
+        for call in made.iter().map(|call| &*texts[call.name.text]) {
+            if !path.calls.contains(call) {
+                path.calls.insert(call.to_owned());
+            }
         }
     }
 

@@ -2,7 +2,7 @@
 
 use super::aliases::FileNames;
 use super::names::{EARLIER_ROUTE, Spelling, Vocabulary};
-use super::snapshot::{deviation, listed_calls};
+use super::snapshot::deviation;
 use super::{Structure, StructureSnapshot};
 use causet_traces::calls::Family;
 use causet_traces::private::is_route_pattern;
@@ -40,8 +40,7 @@ pub struct HandlerRun {
 impl HandlerRun {
     /// An empty run. `routes` are those that the user has listed.
     pub fn new(file: &StructureSnapshot, routes: &[String]) -> Self {
-        let calls = file.handlers.values().flat_map(listed_calls);
-        let file = file.handlers.keys().cloned().chain(calls).collect();
+        let file = file.names();
         Self { file, routes: routes.to_vec(), present: Structure::default(), earlier: Structure::default() }
     }
 
@@ -77,11 +76,14 @@ impl HandlerRun {
         let Structure { handlers, incomplete, doubled, .. } = run;
         let visited = BTreeSet::from_iter(handlers.keys().cloned());
         for handlers in [handlers, incomplete].into_iter().chain(doubled) {
-            for (route, handler) in std::mem::take(handlers) {
+            for (route, mut handler) in std::mem::take(handlers) {
                 let mut names = self.file.paths_of(&route);
                 names.retain(|name| !visited.contains(*name));
                 if names.is_empty() {
                     names.push(&route);
+                } else {
+                    // What the file says about one path need not be true of each new one.
+                    handler.paths.clear();
                 }
                 for name in names {
                     handlers.entry(name.to_owned()).or_default().merge(handler.clone());

@@ -12,6 +12,7 @@ mod count;
 mod earlier;
 mod merged;
 mod names;
+mod routed_calls;
 mod snapshot;
 mod text;
 
@@ -65,6 +66,16 @@ struct Handler {
     example: SpanRef,
     /// The name of a test that visits it.
     test: Option<String>,
+    /// By the recorded names that a route has replaced, without their ids.
+    paths: BTreeMap<String, PathVisits>,
+}
+
+/// The successful visits of one path of a route.
+#[derive(Clone, Debug, Default, Serialize, Deserialize)]
+struct PathVisits {
+    visits: u64,
+    /// The calls that any of them made.
+    calls: BTreeSet<String>,
 }
 
 #[derive(Clone, Debug, Default, Serialize, Deserialize)]
@@ -158,6 +169,11 @@ impl Handler {
         self.above(call, 0)
     }
 
+    /// Whether a path with enough visits never makes a call.
+    fn has_path_without(&self, call: &str) -> bool {
+        self.paths.values().any(|path| path.visits >= MIN_VISITS_OF_TEST && !path.calls.contains(call))
+    }
+
     fn failing(&self) -> Visits {
         Visits { some: self.failures, all: self.failures + self.visits }
     }
@@ -184,6 +200,11 @@ impl Handler {
         self.test = self.test.take().max(other.test);
         self.offer_example(other.example);
 
+        for (name, theirs) in other.paths {
+            let ours = self.paths.entry(name).or_default();
+            ours.visits += theirs.visits;
+            ours.calls.extend(theirs.calls);
+        }
         for (name, theirs) in other.calls {
             let ours = self.calls.entry(name).or_default();
             ours.failed += theirs.failed;

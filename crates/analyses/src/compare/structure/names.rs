@@ -4,13 +4,14 @@
 //! a statement's verb and first table, or else the host and the span name. So two paths of an untraced host are one
 //! call, unless the spans have `url.template`. A statement that both an ORM and its driver record counts once.
 
-use super::aliases::FileNames;
+use super::aliases::{FileNames, has_path};
 use super::{Access, Target};
 use crate::calls::{Databases, Family};
 use crate::statements::{shape, summary};
 use crate::store::{SpanKind, SpanStore, StoredSpan, Sym};
 use causet_traces::ids::without_id_words;
 use causet_traces::private::{is_route_pattern, masked_name, strictly_masked_name};
+use causet_traces::semconv;
 use causet_traces::store::repair::Renaming;
 use causet_traces::transactions::AttributeNames;
 use foldhash::HashMap;
@@ -67,6 +68,7 @@ pub(super) struct Names<'a> {
     vocabulary: Option<Vocabulary<'a>>,
     spelling: Spelling,
     earlier_route: AttributeNames,
+    url_path: AttributeNames,
     store: &'a SpanStore,
     family: &'a Family,
     databases: Databases,
@@ -76,8 +78,18 @@ pub(super) struct Names<'a> {
 impl<'a> Names<'a> {
     pub(super) fn new(store: &'a SpanStore, family: &'a Family, spelling: Spelling) -> Self {
         let earlier_route = AttributeNames::new(store, &[EARLIER_ROUTE]);
+        let url_path = AttributeNames::new(store, semconv::URL_PATH);
         let databases = Databases::new(store);
-        Self { vocabulary: None, spelling, earlier_route, store, family, databases, known: HashMap::default() }
+        Self {
+            vocabulary: None,
+            spelling,
+            earlier_route,
+            url_path,
+            store,
+            family,
+            databases,
+            known: HashMap::default(),
+        }
     }
 
     pub(super) fn with_vocabulary(self, vocabulary: Option<Vocabulary<'a>>) -> Self {
@@ -102,6 +114,24 @@ impl<'a> Names<'a> {
             text: one_line(&format!("{} {method} {}", visit.service_text(), without_id_words(&route))).into(),
             ..name
         }
+    }
+
+    /// The names in the file that have paths of a handler's route, which it lacks.
+    pub(super) fn paths_in_file(&self, handler: &str) -> Vec<&'a str> {
+        self.vocabulary.map(|Vocabulary { file, .. }| file.paths_of(handler)).unwrap_or_default()
+    }
+
+    /// The name with the path that a visit has requested.
+    pub(super) fn requested(&self, visit: StoredSpan<'_>, names: &[&'a str]) -> Option<&'a str> {
+        let target = self.url_path.text(visit)?;
+        let path = target.split('?').next()?;
+        names.iter().copied().find(|name| has_path(name, path))
+    }
+
+    /// The recorded name of a visit without its ids, if a route has replaced it.
+    pub(super) fn replaced_name(&self, visit: StoredSpan<'_>) -> Option<String> {
+        let routed = self.vocabulary?.renaming.routed_name(visit)?;
+        (routed != visit.name_text()).then(|| without_id_words(visit.name_text()))
     }
 
     pub(super) fn earlier_route<'s>(&self, visit: StoredSpan<'s>) -> Option<Cow<'s, str>> {

@@ -7,6 +7,8 @@
 //! give a warning, and accepting them makes the call optional or widens its range. A `sometimes` call has become the
 //! norm if all of at least 7 visits make it, and a `rare` one if 80 % of at least 3 do. The verdict is unknown if
 //! missing spans would explain a deviation, or if a mistyped line checks nothing.
+//!
+//! A call is also missing if one path of a route has at least 3 visits, and none makes it.
 
 use super::changes::MIN_VISITS_OF_TEST;
 use super::names::canonical;
@@ -352,7 +354,7 @@ impl Fact {
                     Presence::Sometimes => making.is_unanimous(),
                     Presence::Rare => making.is_usual() && making.all >= MIN_VISITS_OF_TEST,
                 };
-                if is_too_frequent {
+                if is_too_frequent || *presence == Presence::Always && handler.has_path_without(call) {
                     return Deviation::Contradiction;
                 }
                 let all = if *presence == Presence::Always { making.all } else { making.some };
