@@ -152,6 +152,14 @@ fn loose_ends_keep_the_verdict_and_are_counted() {
 }
 
 #[test]
+fn the_span_that_sends_a_batch_is_no_consumer() {
+    let [root, create] = request(10, SECOND);
+    let send = Sketch::new(12, "send", create.end, create.end + MS).of("api", CLIENT).below(&root).linked_to(&create);
+    let desk = recorded(&[root, create, send]);
+    desk.expect(r#"trace_duration.max < "2s""#).exits(0).says("1 message without a recorded consumer");
+}
+
+#[test]
 fn a_message_of_a_batch_continues_only_in_its_own_handler() {
     let ([first, first_sent], [second, second_sent]) = (request(10, SECOND), request(20, SECOND));
     let receive = Sketch::new(30, "receive", SECOND + 9 * MS, SECOND + 12 * MS).of("worker", CONSUMER);

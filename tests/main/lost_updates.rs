@@ -57,6 +57,19 @@ fn an_accepted_read_hides_no_lost_update() {
 }
 
 #[test]
+fn a_new_entry_for_a_read_accepts_no_lost_update_in_any_order() {
+    let desk = Desk::with(&[("causet.toml", CHECK)]);
+    record(&desk, "put 1, put 2, get 1");
+    desk.run("baseline write").exits(0);
+    desk.run("gate").exits(0);
+
+    for operations in ["put 2, cas 2 7, cas 2 8", "put 2, cas 2 7, cas 2 8, put 3, get 2"] {
+        record(&desk, operations);
+        desk.run("gate").exits(1).says("lost update");
+    }
+}
+
+#[test]
 fn a_released_entry_keeps_accepting_the_lost_update_that_it_names() {
     let updates = "put 2, cas 2 7, cas 2 8";
     for operations in [updates, &format!("{updates}, put 3, cas 3 4, cas 3 5"), &format!("{updates}, put 3, get 2")] {

@@ -221,7 +221,7 @@ fn a_baseline_accepts_only_the_anomaly_that_it_has_seen() {
 
     // An entry as 0.1.5 wrote it.
     let path = folder.join("causet-baseline.json");
-    fs::write(&path, fs::read_to_string(&path).unwrap().replace("/stale-read", "").replace(" (stale-read)", ""))
+    fs::write(&path, fs::read_to_string(&path).unwrap().replace("/stale-read/only", "").replace(" (stale-read)", ""))
         .unwrap();
     folder.run("baseline update").exits(0);
     for history in ["stale", "garbage"] {

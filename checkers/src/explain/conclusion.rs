@@ -107,7 +107,7 @@ impl Conclusion {
         let (kind, _) = FORMER_NAMES.into_iter().find(|(_, former)| former.id() == name.id())?;
         let text = match name {
             AnomalyName::NoValidOrder => format!("a baseline or suppression for {} accepts this too", name.id()),
-            _ => format!("a baseline or suppression for {} accepts this too, unless it is behind one", name.id()),
+            _ => format!("up to 0.1.7, this had the id {}", name.id()),
         };
         Some(Because { kind, from: self.operation, to: None, text })
     }

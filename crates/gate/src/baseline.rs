@@ -2,9 +2,11 @@
 //! severity rises.
 //!
 //! The entry of a violation has its anomaly after the fingerprint, as in `3f2a…/stale-read`, and accepts no other anomaly. Entries of
-//! 0.1.5 and earlier have only the fingerprint, and accept any.
+//! 0.1.5 and earlier have only the fingerprint, and accept any. Up to 0.1.7, lost updates had the ids of wrong reads, so a later
+//! entry for such a read ends in `/only`.
 
 use crate::outcome::{AnomalyIds, Difference, Excuse, ExcuseKind, InputError, Issue, Report, Warning, distinct};
+use causet_checkers::explain::AnomalyName;
 use causet_report::compat;
 use serde::{Deserialize, Serialize};
 use std::collections::BTreeSet;
@@ -12,6 +14,10 @@ use std::collections::BTreeSet;
 /// Name of the file, which is beside the configuration.
 pub const FILE_NAME: &str = "causet-baseline.json";
 const VERSION: &str = "1";
+
+/// The anomalies whose ids once included lost updates.
+const NARROWED: [AnomalyName<'static>; 2] = [AnomalyName::StaleRead, AnomalyName::LostWrite];
+const NARROW_SUFFIX: &str = "/only";
 
 /// The content of the file.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Deserialize, Serialize)]
@@ -68,7 +74,7 @@ impl KnownIssues {
             match anomalies.get(issue.fingerprint.as_str()) {
                 None => entries.push(issue),
                 Some(found) => entries.extend(ids_of(found, &issue, &stored).iter().map(|anomaly| Issue {
-                    place: format!("{} ({anomaly})", issue.place),
+                    place: format!("{} ({})", issue.place, anomaly.trim_end_matches(NARROW_SUFFIX)),
                     fingerprint: format!("{}/{anomaly}", issue.fingerprint),
                     ..issue.clone()
                 })),
@@ -99,12 +105,16 @@ impl KnownIssues {
 }
 
 /// An anomaly keeps the id that an earlier release has stored for it, unless the current one is stored too.
-fn ids_of<'a>(anomalies: &'a BTreeSet<AnomalyIds>, issue: &Issue, stored: &BTreeSet<&str>) -> BTreeSet<&'a str> {
+fn ids_of(anomalies: &BTreeSet<AnomalyIds>, issue: &Issue, stored: &BTreeSet<&str>) -> BTreeSet<String> {
     let is_stored = |id: &&str| stored.contains(&*format!("{}/{id}", issue.fingerprint));
     let mut ids = BTreeSet::new();
     for anomaly in anomalies {
         let current = anomaly.current.as_str();
-        ids.insert([current].into_iter().chain(anomaly.former).find(is_stored).unwrap_or(current));
+        let is_narrowed = NARROWED.iter().any(|name| name.id() == current);
+        let new = if is_narrowed { format!("{current}{NARROW_SUFFIX}") } else { current.to_owned() };
+
+        let known = [new.as_str(), current].into_iter().chain(anomaly.former).find(is_stored);
+        ids.insert(known.unwrap_or(&new).to_owned());
     }
     ids
 }

@@ -117,10 +117,18 @@ impl<'a> KeySpans<'a> {
         self.lags.elapsed(self.clocks, cause.moments.start, effect.moments.start)
     }
 
-    /// Whether the clocks show that `effect` starts after `cause`. One that is behind may be more so than is proven.
+    /// Whether the clocks show that `effect` starts after `cause`. One that is behind may be more so than is proven, as far
+    /// as the calls permit.
     fn is_later(&self, modality: Modality, cause: &Sighting, effect: &Sighting) -> bool {
-        let is_behind = || self.lags.behind(effect.moments.start.clock, cause.moments.start.clock) > 0;
-        modality.at_least(self.delay(cause, effect), 0) || modality == Modality::Possibly && is_behind()
+        if modality.at_least(self.delay(cause, effect), 0) {
+            return true;
+        }
+
+        let (sent, started) = (cause.moments.start, effect.moments.start);
+        let missing_ns = sent.earliest.saturating_sub(started.latest);
+        modality == Modality::Possibly
+            && self.lags.behind(started.clock, sent.clock) > 0
+            && self.clocks.may_be_ahead(started.clock, sent.clock, missing_ns)
     }
 
     /// Groups of spans whose starts, and whose finishes, have one clock and one resolution; each in the order of its starts.

@@ -192,6 +192,8 @@ fn is_sending_parent(parent: StoredSpan<'_>, span: StoredSpan<'_>) -> bool {
 /// a link to a receive names no message.
 fn is_sender(family: &Family, linked: StoredSpan<'_>, handler: StoredSpan<'_>, has_sending_parent: bool) -> bool {
     match linked.kind() {
+        // The client spans that send or settle a batch link to its messages too.
+        SpanKind::Producer if handler.kind() == SpanKind::Client => family.is_receive(handler),
         SpanKind::Producer => handler.kind() != SpanKind::Producer,
         _ => handler.kind() == SpanKind::Consumer && !has_sending_parent && !takes_messages(family, linked),
     }

@@ -86,11 +86,8 @@ impl TracePath {
             let idle = if sent > start && family.is_receive(span) { sent - start } else { 0 };
             let until = end(span).min(span.start().saturating_add(now.saturating_sub(start)));
             let segments = path_until(store, family, span.index(), until).into_iter().rev();
-            let busy = segments.filter(|segment| idle == 0 || segment.to > span.start().saturating_add(idle));
-            path.segments.extend(busy.map(|segment| match idle {
-                0 => segment,
-                _ => PathSegment { from: segment.from.max(span.start().saturating_add(idle)), ..segment },
-            }));
+            let busy_from = if idle > 0 { span.start().saturating_add(idle) } else { 0 };
+            path.segments.extend(segments.filter_map(|segment| part_after(segment, busy_from)));
             now = now.min(start + idle);
 
             // Each span is entered once, since attempts and parents may form a circle.
@@ -107,6 +104,11 @@ impl TracePath {
         path.segments.reverse();
         path
     }
+}
+
+/// What remains of a segment from some time on.
+fn part_after(segment: PathSegment, time: u64) -> Option<PathSegment> {
+    (segment.to > time).then(|| PathSegment { from: segment.from.max(time), ..segment })
 }
 
 /// A span and its descendants that have a start, without the work of later requests that has kept its context.
