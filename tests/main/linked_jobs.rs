@@ -199,6 +199,62 @@ fn limits_allow_for_a_clock_that_linked_jobs_prove_to_be_behind() {
 }
 
 #[test]
+fn a_job_still_counts_for_its_trace_if_the_sender_is_lost() {
+    let [root, lost] = request(10, SECOND);
+    for (wait, exit) in [(10 * MS, 0), (5 * SECOND, 1)] {
+        let desk = recorded(&[root.clone(), job(20, &lost, wait), much_later()]);
+        desk.expect(r#"trace_duration.max("api", "import") < "2s""#).exits(exit).omits("not followed");
+        desk.expect(r#"leads_to("import", "process", within = "2s")"#).exits(exit);
+    }
+}
+
+#[test]
+fn a_duration_allows_for_a_clock_that_jobs_in_the_same_trace_prove_to_be_behind() {
+    for (last_wait, exit) in [(10 * MS, 0), (7 * SECOND, 1)] {
+        let mut spans = Vec::new();
+        for (number, wait) in [(1, 10 * MS), (2, last_wait)] {
+            let [root, publish] = request(10 * number, 20 * number * SECOND);
+            let job = Sketch { links: Vec::new(), ..job(10 * number + 2, &publish, wait).below(&publish) };
+            spans.extend([root, publish, Sketch { start: job.start - 8 * SECOND, end: job.end - 8 * SECOND, ..job }]);
+        }
+        recorded(&spans).expect(r#"trace_duration.max < "2s""#).exits(exit);
+    }
+}
+
+#[test]
+fn a_duration_allows_for_the_clock_of_a_server_only_if_it_replied() {
+    let [root, _] = request(10, 20 * SECOND);
+    let call = Sketch::new(12, "ask", root.start + MS, root.end - MS).of("api", CLIENT).below(&root);
+    for (start, status, exit) in [(12 * SECOND, 200, 0), (28 * SECOND, 200, 0), (28 * SECOND, 504, 1)] {
+        let served = Sketch::new(13, "ask", start, start + 15 * MS).of("stock", SERVER).below(&call);
+        let call = call.clone().with("http.response.status_code", status);
+        recorded(&[root.clone(), call, served]).expect(r#"trace_duration.max < "2s""#).exits(exit);
+    }
+}
+
+#[test]
+fn one_trace_of_a_large_input_is_shown_with_its_whole_jobs() {
+    let [root, publish] = request(10, SECOND);
+    let first = job(20, &publish, SECOND);
+    let forward = Sketch::new(21, "forward", first.start + MS, first.end - MS).of("worker", PRODUCER).below(&first);
+    let second = job(30, &forward, SECOND);
+    let store = Sketch::new(31, "store", second.start + MS, second.end - MS).of("worker", CLIENT).below(&second);
+    let mut spans = vec![root, publish, first, forward, second, store];
+    spans.extend((100..120_000).map(|id| Sketch::new(id, "tick", SECOND, SECOND + MS)));
+
+    let command = format!("analyze spans.jsonl --trace-id {:032x} --report html=page.html", 10);
+    let desk = recorded(&spans);
+    desk.run(&command).exits(0).says("spans were loaded");
+
+    let page = unpacked(&std::fs::read_to_string(desk.join("page.html")).unwrap());
+    let data: Value = serde_json::from_str(&page[page.rfind("</html>").unwrap() + "</html>".len()..]).unwrap();
+    let traces = data["traces"].as_array().unwrap();
+    let trace = traces.iter().find(|trace| trace["id"] == format!("{:032x}", 10)).unwrap();
+    let names: Value = trace["spans"].as_array().unwrap().iter().map(|span| span["name"].clone()).collect();
+    assert_eq!(names, json!(["import", "publish", "process", "forward", "process", "store"]));
+}
+
+#[test]
 fn a_poll_proves_skew_only_if_it_ends_before_its_message() {
     let [root, publish] = request(10, 20 * SECOND);
     let poll = |end: u64| Sketch::new(12, "orders receive", SECOND, end).of("worker", CONSUMER);

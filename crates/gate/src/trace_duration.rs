@@ -1,6 +1,6 @@
 //! How long traces take with their queues and jobs, including the jobs that run in linked traces.
 
-use crate::calls::{Continuations, Family};
+use crate::calls::{Call, Continuations, Family, Reply};
 use crate::causal::before::{ClockEvidence, SpanTimes};
 use crate::causal::lags::LagEvidence;
 use crate::store::{SpanStore, StoredSpan};
@@ -28,23 +28,59 @@ impl TraceDuration {
 /// By trace. O(n log n).
 pub(super) fn trace_durations(store: &SpanStore, family: &Family) -> Vec<TraceDuration> {
     let mut durations = vec![TraceDuration::default(); store.traces().len()];
+    let offsets = offsets_from_roots(store, family);
     for span in store.iter() {
         let duration = &mut durations[span.trace()];
         duration.is_open |= !span.is_timed();
         if span.start() > 0 {
-            let start = family.start_of_work(span);
+            let by_root = |time: u64| time.saturating_add_signed(offsets[span.index()]);
+            let start = by_root(family.start_of_work(span));
             duration.start = Some(duration.start.map_or(start, |known| known.min(start)));
-            duration.end = duration.end.max(start).max(span.end());
+            duration.end = duration.end.max(start).max(if span.end() > 0 { by_root(span.end()) } else { 0 });
         }
     }
 
     if let Some(jobs) = family.continuations(store) {
-        add_jobs(&LinkedJobs { store, family, jobs }, &mut durations);
+        add_jobs(&LinkedJobs { store, family, jobs }, &offsets, &mut durations);
     }
     durations
 }
 
-fn add_jobs(linked: &LinkedJobs<'_>, durations: &mut [TraceDuration]) {
+/// By span: the least correction that its times provably need to be read by the clock of its root span.
+fn offsets_from_roots(store: &SpanStore, family: &Family) -> Vec<i64> {
+    let evidence = LagEvidence::of(Call::all(store, family), family, &SpanTimes::new(store, family));
+    let lags = evidence.lags(&ClockEvidence::default());
+
+    let mut offsets = vec![0_i64; store.len()];
+    let mut next = Vec::new();
+    for top in store.iter().filter(|span| family.parent(span.index()).is_none()) {
+        let root = family.roots()[top.trace()].map_or(top, |root| store.span(root as usize));
+        next.push(top);
+        while let Some(caller) = next.pop() {
+            let inherited = offsets[caller.index()];
+            for callee in family.children_of(caller) {
+                offsets[callee.index()] = if family.clock(callee) == family.clock(caller) {
+                    inherited
+                } else if let Some(lead) = proven_lead(Call { caller, callee }, family) {
+                    inherited.saturating_sub(lead)
+                } else {
+                    i64::try_from(lags.behind(family.clock(callee), family.clock(root))).unwrap_or(i64::MAX)
+                };
+                next.push(callee);
+            }
+        }
+    }
+    offsets
+}
+
+/// How far a server's clock is ahead of its client's, if it ran within the call. A reply that is only presumed proves nothing:
+/// the server may really have run late.
+fn proven_lead(call: Call<'_>, family: &Family) -> Option<i64> {
+    let bounds = call.skew_bounds(family).filter(|_| family.reply(call.callee) == Some(Reply::Received))?;
+    Some(bounds.least?.max(0).min(bounds.most))
+}
+
+fn add_jobs(linked: &LinkedJobs<'_>, offsets: &[i64], durations: &mut [TraceDuration]) {
     let LinkedJobs { store, family, jobs } = *linked;
     let spans = || store.iter().filter_map(|span| Some((jobs.job_of(span.index() as u32)?, span)));
 
@@ -56,8 +92,13 @@ fn add_jobs(linked: &LinkedJobs<'_>, durations: &mut [TraceDuration]) {
     let lags = evidence.lags(&ClockEvidence::default());
     let mut ends: BTreeMap<Option<ClockId>, Vec<JobTime>> = BTreeMap::new();
     for (job, span) in spans().filter(|(_, span)| span.start() > 0) {
-        let lagging = Some(family.clock(span)).filter(|clock| lags.is_behind(*clock));
-        ends.entry(lagging).or_default().push(JobTime { job, ns: span.end().max(span.start()) });
+        // A corrected time is one by the clock of its own root.
+        let offset = offsets[span.index()];
+        let root = family.roots()[span.trace()].filter(|_| offset != 0);
+        let clock = family.clock(root.map_or(span, |root| store.span(root as usize)));
+        let lagging = Some(clock).filter(|clock| lags.is_behind(*clock));
+        let ns = span.end().max(span.start()).saturating_add_signed(offset);
+        ends.entry(lagging).or_default().push(JobTime { job, ns });
     }
     for (lagging, ends) in ends {
         linked.pass_to_senders(ends, |trace, end| {

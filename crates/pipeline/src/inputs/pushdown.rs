@@ -7,10 +7,12 @@
 use super::read::{can_be_read_only_once, read_places, scan_places, scan_until_failure};
 use crate::context::filter::{Filter, id_begins_with};
 use crate::{Context, Data, Inputs};
+use causet_analyses::overview::with_linked_jobs;
 use causet_formats::input::{self, InputPlace};
 use causet_formats::traces::otlp::logs_index::IndexedLogs;
 use causet_formats::traces::parquet::{IndexedFile, TraceSearch, WantedTraces};
 use causet_report::units::show_count;
+use causet_traces::calls::JobOrigins;
 use causet_traces::store::{SpanStore, StoreBuilder, Synopsis, trace_key};
 use foldhash::HashSet;
 use std::collections::BTreeSet;
@@ -316,6 +318,7 @@ impl Catalog {
         how.2.allow_repetition();
         let (context, (mut keys, latest)) = (how.2, self.candidates(filter, how)?);
         let has_linking_spans = follows_links && filter.trace.is_some();
+        let selected = keys.clone();
         let mut data = self.read(keys.clone(), has_linking_spans, how)?;
         let own = data.spans.iter().filter(|span| follows_links && keys.contains(&trace_key(span.trace_id())));
         let linked = own.flat_map(|span| span.links()).map(|link| trace_key(link.trace_id));
@@ -324,7 +327,10 @@ impl Catalog {
             keys.extend(linked);
             drop(data);
             // The notes about the inputs were given.
-            data = self.read(keys, has_linking_spans, (how.0, how.1, &context.silent()))?;
+            data = self.read(keys.clone(), has_linking_spans, (how.0, how.1, &context.silent()))?;
+        }
+        if has_linking_spans && context.has_page() {
+            data = self.with_whole_jobs(data, &selected, keys, how);
         }
         // A segment may have grown since, and the times must count from where the search did.
         if let Some((latest, all)) = latest.filter(|_| filter.has_relative_times()).zip(data.spans.synopsis().cloned())
@@ -335,6 +341,30 @@ impl Catalog {
         let [kept, all] = [(data.spans.len() - data.spans.marks().count()) as u64, all].map(show_count);
         context.note(&format!("{kept} of {all} spans were loaded; the filters can't select the others"));
         Some(data)
+    }
+
+    /// Adds the traces of the jobs that continue the `selected` ones, as far as they fit. `data` has the traces `keys` and the spans
+    /// that link to them, so each pass reaches one message further.
+    fn with_whole_jobs(
+        &self,
+        mut data: Data,
+        selected: &HashSet<u64>,
+        mut keys: HashSet<u64>,
+        (inputs, scale, context): (&Inputs, Scale, &Context),
+    ) -> Data {
+        for _ in 0..JobOrigins::MAX_MESSAGES {
+            let own: Vec<bool> = data.spans.iter().map(|span| selected.contains(&trace_key(span.trace_id()))).collect();
+            let Some(is_shown) = with_linked_jobs(&data.spans, &own) else { break };
+
+            let known = keys.len();
+            keys.extend(data.spans.iter().filter(|span| is_shown[span.index()]).map(|span| trace_key(span.trace_id())));
+            if keys.len() == known || context.stopped().is_some() {
+                break;
+            }
+            let Some(more) = self.read(keys.clone(), true, (inputs, scale, &context.silent())) else { break };
+            data = more;
+        }
+        data
     }
 
     /// Whether it pays to read only what the filter may select.

@@ -11,6 +11,8 @@
 //! Here `process` is a *handler*, and its *job* is `process` and `INSERT`. A job ends at the next handler below it: the span
 //! that receives a batch links to all messages, but each child that handles one of them continues only that one.
 //!
+//! If the sender was lost, but its trace is there, the root of that trace stands in for it.
+//!
 //! Only recorded links count, and no ids of messages, because partitions keep only linked traces together.
 
 use super::call::FAR;
@@ -18,8 +20,9 @@ use super::{Call, Family};
 use crate::store::{Lists, SpanKind, SpanStore, StoredSpan};
 use crate::units::counted;
 use fixedbitset::FixedBitSet;
-use foldhash::HashSet;
+use foldhash::{HashMap, HashSet};
 use serde::{Deserialize, Serialize};
+use std::cell::LazyCell;
 use std::collections::VecDeque;
 
 /// The job of a span that is below no handler.
@@ -37,7 +40,9 @@ pub struct Continuations {
     senders: Lists<u32>,
     /// By sender.
     jobs: Lists<u32>,
-    /// The links of handlers to spans that the store lacks.
+    /// The jobs and roots where the root stands in for a lost sender. It does not show when the message was sent.
+    stand_ins: HashSet<(u32, u32)>,
+    /// The links of handlers that can't be followed.
     dangling_links: u64,
 }
 
@@ -65,20 +70,15 @@ impl Family {
     /// The messages that handlers link to.
     #[doc(hidden)]
     pub fn linked_messages<'a>(&'a self, store: &'a SpanStore) -> impl Iterator<Item = Call<'a>> {
-        let senders = self.continuations(store).into_iter().flat_map(|all| all.senders.iter().enumerate());
-        let messages = senders.flat_map(move |(job, senders)| {
-            senders.iter().map(move |sender| Call { caller: store.span(*sender as usize), callee: store.span(job) })
-        });
+        let all = self.continuations(store).into_iter();
+        let messages = all.flat_map(move |all| store.iter().flat_map(move |handler| all.messages(handler)));
         messages.filter(|message| self.parent(message.callee.index()) != Some(message.caller.index()))
     }
 
     /// The last message that a span handles: the others of a batch also waited until that was complete.
     #[doc(hidden)]
     pub fn last_message<'a>(&self, handler: StoredSpan<'a>) -> Option<Call<'a>> {
-        let store = handler.store();
-        let senders = self.continuations(store)?.senders.of(handler.index() as u32);
-        let caller = senders.iter().map(|sender| store.span(*sender as usize)).max_by_key(|sender| sender.start())?;
-        Some(Call { caller, callee: handler })
+        self.continuations(handler.store())?.messages(handler).max_by_key(|message| message.caller.start())
     }
 }
 
@@ -90,16 +90,27 @@ impl Continuations {
 
         let mut job_of = vec![NO_JOB; store.len()];
         let mut messages = Vec::new();
+        let mut stand_ins = HashSet::default();
         let mut dangling_links = 0;
+        let roots = LazyCell::new(|| roots_by_trace_id(store, family));
         for span in store.iter().filter(|span| span.links().len() > 0) {
             let job = span.index() as u32;
             let parent = family.upwards(span).nth(1).filter(|parent| is_sending_parent(*parent, span));
             let linked = family.linked(span);
-            let dangling = if takes_messages(family, span) { span.links().len() - linked.len() } else { 0 };
+            let mut dangling = if takes_messages(family, span) { span.links().len() - linked.len() } else { 0 };
 
             let known = messages.len();
             let senders = linked.filter(|linked| is_sender(family, *linked, span, parent.is_some()));
             messages.extend(senders.map(|sender| (job, sender.index() as u32)));
+            if dangling > 0 {
+                for root in roots_of_lost_spans(family, span, &roots) {
+                    if is_sender(family, root, span, parent.is_some()) {
+                        stand_ins.insert((job, root.index() as u32));
+                        messages.push((job, root.index() as u32));
+                        dangling = dangling.saturating_sub(1);
+                    }
+                }
+            }
             if messages.len() > known || dangling > 0 {
                 messages.extend(parent.map(|parent| (job, parent.index() as u32)));
                 job_of[span.index()] = job;
@@ -127,8 +138,16 @@ impl Continuations {
             senders: Lists::new(store.len(), messages.iter().copied()),
             jobs: Lists::new(store.len(), messages.iter().map(|&(job, sender)| (sender, job))),
             job_of,
+            stand_ins,
             dangling_links,
         })
+    }
+
+    /// The messages of a handler whose senders are recorded.
+    fn messages<'a>(&self, handler: StoredSpan<'a>) -> impl Iterator<Item = Call<'a>> {
+        let job = handler.index() as u32;
+        let recorded = self.senders(job).iter().filter(move |sender| !self.stand_ins.contains(&(job, **sender)));
+        recorded.map(move |sender| Call { caller: handler.store().span(*sender as usize), callee: handler })
     }
 
     /// The job that a span belongs to.
@@ -177,6 +196,22 @@ impl Continuations {
         origins.is_cut = jobs.iter().any(|job| !self.senders(*job).is_empty());
         origins
     }
+}
+
+fn roots_by_trace_id<'a>(store: &'a SpanStore, family: &Family) -> HashMap<u128, StoredSpan<'a>> {
+    let roots = family.roots().iter().flatten().map(|root| store.span(*root as usize));
+    roots.map(|root| (root.trace_id(), root)).collect()
+}
+
+/// The roots of the other traces in which a span links only to spans that the store lacks.
+fn roots_of_lost_spans<'a>(
+    family: &Family,
+    span: StoredSpan<'a>,
+    roots: &HashMap<u128, StoredSpan<'a>>,
+) -> Vec<StoredSpan<'a>> {
+    let reached: HashSet<u128> = family.linked(span).chain([span]).map(|reached| reached.trace_id()).collect();
+    let others = span.links().map(|link| link.trace_id).filter(|trace_id| !reached.contains(trace_id));
+    others.filter_map(|trace_id| roots.get(&trace_id).copied()).collect()
 }
 
 fn takes_messages(family: &Family, span: StoredSpan<'_>) -> bool {
