@@ -19,6 +19,9 @@ const MAX_CHANGED_BYTES: usize = 32 << 20;
 /// The keys of a snapshot arrive in order, and share their pages anyway.
 const MAX_ARRIVED_BYTES: usize = 8 << 20;
 
+/// Precedes the root of a database with rows of expired keys. Releases that would take those for live ones can't decode it.
+const HAS_EXPIRED_ROWS: &[u8] = b"#expired";
+
 const OUTDATED: &str = "state.redb is missing or older than the log, so data that was durable is lost; in a cluster, start with \
                         --rebuild and an empty folder, and otherwise restore the folder from a backup";
 
@@ -37,7 +40,7 @@ impl<S: StateMachine> Server<S> {
         let StoredState::Root { record, table } = stored else {
             return if self.snapshot.index == 0 { Ok(()) } else { Err(OUTDATED) };
         };
-        let (mut snapshot, _): (Snapshot<S>, _) = codec::decode(&record).map_err(|_| "state.redb is corrupt")?;
+        let mut snapshot: Snapshot<S> = decode_root(&record).ok_or("state.redb is corrupt")?;
         if snapshot.index < self.snapshot.index {
             return Err(OUTDATED);
         }
@@ -99,7 +102,11 @@ impl<S: StateMachine> Server<S> {
 
     /// Lets a commit make the snapshot the root of the database.
     pub(super) fn as_root(&self, commit: Commit) -> Commit {
-        Commit { root: Some(codec::encode(&self.stored_snapshot())), ..commit }
+        let mut frozen = self.snapshot.store.data.clone();
+        let has_expired_rows = frozen.keyspace().is_some_and(|keyspace| keyspace.has_expired_rows());
+        let mut record = if has_expired_rows { HAS_EXPIRED_ROWS.to_vec() } else { Vec::new() };
+        record.extend(codec::encode(&self.stored_snapshot()));
+        Commit { root: Some(record), ..commit }
     }
 
     /// The snapshot without the keys that are in the database.
@@ -131,6 +138,43 @@ impl<S: StateMachine> Server<S> {
         let arriving = self.incoming.partial().map(|snapshot| &mut snapshot.store);
         for store in [&mut self.store, &mut self.snapshot.store].into_iter().chain(arriving) {
             store.data.keyspace().into_iter().for_each(Keyspace::release_committed);
+        }
+    }
+}
+
+fn decode_root<S: StateMachine>(record: &[u8]) -> Option<Snapshot<S>> {
+    let frame = record.strip_prefix(HAS_EXPIRED_ROWS).unwrap_or(record);
+    codec::decode(frame).ok().map(|(snapshot, _)| snapshot)
+}
+
+#[cfg(all(test, feature = "serve"))]
+mod tests {
+    use super::*;
+    use crate::algorithms::common::multi_key::{MultiKv, Update};
+    use crate::algorithms::common::syntax::parse_step;
+    use crate::algorithms::common::transaction::Transaction;
+    use crate::node::{Cluster, NodeId, Random, Setup};
+
+    #[test]
+    fn earlier_releases_can_decode_a_root_only_without_expired_rows() {
+        let mut random = Random::new(1);
+        let mut data = MultiKv::default();
+        data.0.freeze(&mut random);
+        let set = |key: usize| parse_step(&["SET", &key.to_string(), "1", "PXAT", "10"].map(str::to_owned)).unwrap();
+        let sets = Transaction { now_ms: 0, steps: (0..=MAX_DELETIONS).map(set).collect() };
+        data.apply(&(String::new(), Update::Exec(sets)));
+        data.apply(&data.expiry(0..11).unwrap());
+
+        let setup = Setup { me: NodeId(0), cluster: Cluster::new(1, 0), mutant: None, options: Vec::new() };
+        let mut server = Server::<MultiKv>::new(&setup);
+        server.is_on_disk = true;
+        for is_swept in [false, true] {
+            server.snapshot.store.data = data.clone();
+            let record = server.as_root(data.clone().0.freeze(&mut random)).root.unwrap();
+
+            assert_eq!(decode_root(&record), Some(server.stored_snapshot()));
+            assert_eq!(codec::decode::<Snapshot<MultiKv>>(&record).is_ok(), is_swept);
+            data.0.sweep(2 * MAX_DELETIONS);
         }
     }
 }
