@@ -169,3 +169,10 @@ fn a_transaction_takes_effect_whole_and_once() {
     assert_eq!(verdict("APPEND a 1_; GET a=1_1_"), Answer::Violated);
     assert_ne!(verdict("INCR a=5"), Answer::Holds);
 }
+
+#[test]
+fn a_seeded_bug_is_found_by_the_name_in_the_list() {
+    let raft = algorithms::by_id("raft").unwrap();
+    assert_eq!(files::mutant_of(raft, "raft/local-read").unwrap().id, "local-read");
+    assert!(files::mutant_of(raft, "cache/local-read").is_err());
+}

@@ -418,12 +418,13 @@ fn experiment_of(file: RunFile, found: &'static dyn System) -> Result<Experiment
     })
 }
 
-/// Finds a known bug by its id.
+/// Finds a known bug by its id, alone or as in `raft/local-read`.
 ///
 /// # Errors
 /// A message with the valid ids.
 pub fn mutant_of(system: &dyn System, id: &str) -> Result<&'static crate::node::Mutant, String> {
     let about = system.about();
+    let id = id.strip_prefix(about.entry.id).and_then(|rest| rest.strip_prefix('/')).unwrap_or(id);
     about.mutants.iter().copied().find(|mutant| mutant.id == id).ok_or_else(|| {
         let ids = about.mutants.iter().map(|mutant| mutant.id);
         format!("{} has no seeded bug `{id}`{}", about.entry.id, suggest(id, ids))
