@@ -68,7 +68,7 @@ fn the_replies_are_those_of_single_commands() {
             &[],
             &["--option", "most-uncommitted=400"],
             &["--option", "most-uncommitted=60"],
-            &["--traces", &data.path("spans.jsonl")],
+            &["--traces", &data.path("spans.jsonl"), "--sample", "0.5"],
         ];
         for (number, arguments) in variants.into_iter().enumerate() {
             let server = start(&number.to_string(), arguments);
@@ -129,7 +129,7 @@ fn recorded(spans: &[Value], attribute: &str) -> Vec<String> {
 #[test]
 fn the_spans_have_the_operations_of_single_commands() {
     let commands = ["SET a 1", "set b 2", "SET a 3 EX 1000", "PERSIST b", "SET b 4", "GET b"].map(str::to_owned);
-    let [(joined, few), (single, many)] = [true, false].map(|is_pipelined| {
+    let [(pipelined, pipelined_entries), (single, single_entries)] = [true, false].map(|is_pipelined| {
         let data = Desk::new();
         let server = Server::start(&mut serve("cache", &data.join("n1"), &["--traces", &data.path("spans.jsonl")]));
         let mut client = server.connect().upgraded();
@@ -141,23 +141,44 @@ fn the_spans_have_the_operations_of_single_commands() {
         (spans(&[data.join("spans.jsonl")]), entries)
     });
 
-    assert_eq!(few + 4, many);
+    assert_eq!(pipelined_entries, single_entries);
     for attribute in ["f", "key", "input", "output", "status", "process"].map(|name| format!("causet.op.{name}")) {
         let expected = recorded(&single, &attribute);
         assert!(!expected.is_empty());
-        assert_eq!(recorded(&joined, &attribute), expected);
+        assert_eq!(recorded(&pipelined, &attribute), expected);
     }
 }
 
 #[test]
-fn a_recorded_connection_with_a_level_stays_a_session() {
+fn a_sample_has_a_span_for_each_joined_write() {
     let data = Desk::new();
-    let server = Server::start(&mut serve("cache", &data.join("n1"), &["--traces", &data.path("spans.jsonl")]));
-    let commands = ["LEVEL linearizable", "SET a 1", "SET a 2", "GET a"].map(str::to_owned);
-    assert_eq!(pipeline(&mut server.connect().ready(), &commands), ["+OK", "+OK", "+OK", "2"]);
+    let arguments = ["--traces", &data.path("spans.jsonl"), "--sample", "0.999999999"];
+    let server = Server::start(&mut serve("cache", &data.join("n1"), &arguments));
+    let mut client = server.connect().upgraded();
+    let before = commit_index(&mut client);
+    assert_eq!(pipeline(&mut client, &["SET a 1", "SET b 2", "SET a 3"].map(str::to_owned)), ["+OK"; 3]);
+    assert_eq!(commit_index(&mut client), before + 1);
     server.terminate();
 
-    data.run("check --property sequential spans.jsonl").exits(0);
+    let mut puts = spans(&[data.join("spans.jsonl")]);
+    puts.retain(|span| span["name"] == "put");
+    assert_eq!(puts.len(), 3);
+    assert_eq!(puts.iter().filter(|span| span["links"][0].is_object()).count(), 2);
+}
+
+#[test]
+fn a_recorded_connection_stays_a_session() {
+    for (system, first) in [("raft", "SET b 1"), ("cache", "SET b 1"), ("cache", "LEVEL linearizable")] {
+        let data = Desk::new();
+        let server = Server::start(&mut serve(system, &data.join("n1"), &["--traces", &data.path("spans.jsonl")]));
+        let commands = [first, "SET a 1", "SET a 2", "GET a"].map(str::to_owned);
+        assert_eq!(pipeline(&mut server.connect().ready(), &commands), ["+OK", "+OK", "+OK", "2"]);
+        server.terminate();
+
+        for property in ["sequential", "causal", "read-your-writes", "monotonic-writes"] {
+            data.run(&format!("check --property {property} spans.jsonl")).exits(0);
+        }
+    }
 }
 
 /// Clients that send pipelines, and record what they see.

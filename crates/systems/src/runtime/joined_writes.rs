@@ -34,9 +34,8 @@ pub(super) struct WriteRun<'a> {
 impl Session {
     /// The run that begins with the command `first`, and continues in the input after it.
     pub(super) fn write_run<'a>(&self, first: &[Vec<u8>], after: &[u8], budget: &'a Semaphore) -> Option<WriteRun<'a>> {
-        // Joined operations overlap, so the spans could no longer show what a session at a weaker level guarantees.
-        let is_recorded_session = self.gateway.records_history && self.level.is_some();
-        if after.is_empty() || !self.gateway.is_multi_key || is_recorded_session {
+        // The spans of joined writes overlap, so a history would lose their order.
+        if after.is_empty() || !self.gateway.is_multi_key || self.gateway.records_history {
             return None;
         }
 

@@ -4,7 +4,7 @@
 //! timer an INTERNAL span. A message carries the W3C context of its span and the sender's clocks. A trace follows messages
 //! for a few hops; then a new one begins, with a link. All nodes of a process are one lane of the vector clock.
 //!
-//! Each of several joined writes has a CLIENT span of its own. The first one has the messages, and the others link to it.
+//! Only a sampled recording has joined writes. Each has a CLIENT span; the first one has the messages, and the others link to it.
 //!
 //! A complete recording has every event, as that of the simulator. A sampled one has only the spans of some traces with
 //! their notes, and its clocks count these spans.
@@ -325,14 +325,13 @@ impl Tracer {
 
     pub(super) fn complete(&mut self, client: NodeId, outcome: &Response) {
         let Some(spans) = self.operations.remove(&client) else { return };
-        for (position, token) in spans.iter().enumerate() {
+        for token in &spans {
             self.current = *token;
             self.event(RecordedKind::Complete, 0, EventDetail::Nothing);
 
             let Some(recorded) = self.open.get_mut(token).and_then(|span| span.operation.as_mut()) else { continue };
             let (operation, _, response) = &mut **recorded;
             *response = match outcome {
-                Response::Ok(output) if spans.len() > 1 => Response::Ok(output_alone(operation, output, position)),
                 Response::Ok(output) if operation.function == MULTI_GET && *output == TOO_LARGE => Response::Fail,
                 _ => outcome.clone(),
             };
@@ -384,11 +383,6 @@ fn operation_alone(command: &Value) -> ClientOperation {
         Some(PlainSet { key, value }) => ClientOperation::new("put", key.clone(), value.clone()),
         None => ClientOperation::new(EXEC, None, Value::list([command.clone()])),
     }
-}
-
-/// The output of such an operation, given that of the joined one and its position there.
-fn output_alone(alone: &ClientOperation, output: &Value, position: usize) -> Value {
-    if alone.function == EXEC { Value::list([joined::result(output, position)]) } else { Value::Nil }
 }
 
 /// The wall clock in nanoseconds since 1970.

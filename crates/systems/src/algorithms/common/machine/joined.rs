@@ -5,8 +5,7 @@
 //! SET a 1, INCR n     a transaction, in which a step that fails does not affect the others
 //! ```
 //!
-//! Earlier releases know both, so a cluster that is being upgraded can replicate them. A history has no joined operation, but
-//! those that its writes would have been alone.
+//! Earlier releases know both, so a cluster that is being upgraded can replicate them.
 
 use super::kv::{Datum, key_of};
 use crate::node::ClientOperation;
