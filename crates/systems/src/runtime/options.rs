@@ -236,7 +236,9 @@ impl ServeOptions {
 
     /// The configuration of the nodes. Options that a system lacks reach the protocols inside it.
     pub(super) fn setup(&self, layout: Layout) -> Setup {
-        let defaults = DEFAULTS.iter().map(|(name, value)| ((*name).to_owned(), (*value).to_owned()));
+        // Some seeded bugs show only while a row is loaded, which a lazy row seldom is.
+        let defaults = DEFAULTS.iter().filter(|(name, _)| *name != "rows" || self.mutant.is_none());
+        let defaults = defaults.map(|(name, value)| ((*name).to_owned(), (*value).to_owned()));
         let home = (Setup::HOME.to_owned(), layout.me.0.to_string());
         let options = [home].into_iter().chain(defaults).chain(self.options.iter().cloned()).collect();
         Setup { me: layout.me, cluster: layout.cluster(), mutant: self.mutant, options }

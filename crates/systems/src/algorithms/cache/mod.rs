@@ -345,12 +345,6 @@ pub(crate) fn is_cache(about: &crate::node::SystemInfo) -> bool {
     std::ptr::eq(about, SYSTEM.about)
 }
 
-/// Some known bugs show only while a row is loaded, which lazy rows seldom are.
-fn has_lazy_rows(setup: &Setup) -> bool {
-    let needs_loads = [&mutants::STALE_FILL, &mutants::TORN_MULTI_GET].map(|bug| Some(bug.id));
-    setup.option(&ABOUT, ROWS.name) == "lazy" && !needs_loads.contains(&setup.mutant.map(|bug| bug.id))
-}
-
 /// The system.
 pub static SYSTEM: Algorithm<Server, SessionClient<Message, Record>, invariants::Invariants> = Algorithm {
     about: &ABOUT,
@@ -358,7 +352,7 @@ pub static SYSTEM: Algorithm<Server, SessionClient<Message, Record>, invariants:
         setup: setup.clone(),
         most_uncommitted: setup.number(&ABOUT, "most-uncommitted") as usize,
         flushes_when_idle: setup.option(&ABOUT, FLUSH.name) == "idle",
-        has_lazy_rows: has_lazy_rows(setup),
+        has_lazy_rows: setup.option(&ABOUT, ROWS.name) == "lazy",
         raft: raft::Server::group(setup, setup.cluster.members()),
         hot: Hot::new(setup.number(&ABOUT, "capacity") as usize),
         hits: Hits::default(),
