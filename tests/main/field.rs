@@ -38,6 +38,11 @@ fn systems_that_were_already_running() {
 }
 
 #[test]
+fn commands_that_clients_retry() {
+    run("retries");
+}
+
+#[test]
 fn decisions_that_subcommands_share() {
     run("copies");
 }

@@ -6,7 +6,7 @@
 
 use super::cas_register::{Op as Plain, one_value_methods};
 use super::first_observations::initial_values;
-use super::redis::EVICTS;
+use super::redis::{EVICTS, RETRIES};
 use super::results::{DELETES, RESULTS, with_results};
 use super::several_keys;
 use super::values::{appended, bad_input, cas, saw, unknown_function};
@@ -108,12 +108,16 @@ pub(super) static ENTRY: ModelEntry = ModelEntry {
         DELETES,
         several_keys::CONTENTS,
         EVICTS,
+        RETRIES,
     ],
     per_key: true,
     family: "kv",
     build: |options| {
         if options.get(EVICTS.name).is_some_and(|value| value.as_bool().is_none()) {
             return Err((EVICTS.name, "true or false"));
+        }
+        if options.get(RETRIES.name).is_some_and(|value| value.as_int().is_none_or(|retries| retries < 0)) {
+            return Err((RETRIES.name, "a whole number, 0 or more"));
         }
         let model = Kv { initial: options.value("initial") };
         super::map::for_kv(options)?.map_or_else(|| with_results(options, model.clone(), model), Ok)

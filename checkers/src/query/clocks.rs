@@ -5,6 +5,7 @@
 //! if there are clocks within the bounds for which it holds, which [`Search`] looks for. Otherwise the verdict is
 //! unknown: the orders that are left may need a clock that is fast at one operation and slow at another.
 
+use super::excuses::Admitted;
 use super::{Prepared, Query, QueryError};
 use crate::history::{History, OPEN};
 use crate::order::Sort;
@@ -72,11 +73,11 @@ impl Prepared<'_> {
     /// # Errors
     /// [`QueryError::UnknownProperty`] and [`QueryError::UnknownProcess`].
     pub fn check_with_clocks(&self, property: &str, clocks: &Clocks) -> Result<Outcome, QueryError> {
-        let exact = self.check(property)?;
-        if let Some(property) = properties::find(property).filter(|_| *clocks == Clocks::Exact) {
-            return Ok(self.with_skew_marks(property, exact));
+        if *clocks == Clocks::Exact {
+            return self.check_admitting(property, Admitted::All);
         }
 
+        let exact = self.check(property)?;
         let (ranges, known) = match clocks {
             Clocks::Within(bounds) => (bounds.ranges(self.history)?, Vec::new()),
             Clocks::Measured(most) => measured(most),

@@ -5,8 +5,8 @@
 //!
 //! | step | what it does | modules |
 //! |---|---|---|
-//! | settle | runs the property's method from each possible start, or asks other levels | [`starts`], [`initial`], [`recorded`], [`lattice`] |
-//! | allow for gaps | withholds what operations that were not recorded could explain | [`losses`], [`partial`] |
+//! | settle | runs the property's method from each possible start, or asks other levels | [`starts`], [`initial`], [`partial`], [`recorded`], [`lattice`] |
+//! | weigh excuses | withholds what a gap in the recording could explain | [`excuses`] |
 //! | conclude | names each anomaly, and makes its counterexample a proof | [`anomalies`], [`proof`] |
 
 mod anomalies;
@@ -14,12 +14,12 @@ mod clocks;
 mod custom;
 mod digested;
 mod documents;
+mod excuses;
 mod happens_before;
 mod infer;
 mod initial;
 mod lattice;
 mod left_over;
-mod losses;
 mod objects;
 mod partial;
 mod promises;
@@ -39,9 +39,9 @@ mod warnings;
 
 pub use clocks::{ClockBounds, Clocks};
 pub use custom::CustomModel;
+pub(crate) use excuses::unknown_change;
 pub use happens_before::HappensBefore;
 pub use initial::separate_starts;
-pub(crate) use losses::unknown_change;
 #[doc(hidden)]
 pub use promises::{PromiseError, Promised, PromisedHistory};
 #[doc(hidden)]
@@ -60,6 +60,7 @@ use crate::properties::{
 };
 use crate::suggest::{no_such, suggest};
 use crate::verdict::{Outcome, Verdict, Witness};
+use excuses::Admitted;
 use objects::{by_key, everything};
 use recheck::recheck;
 use recorded::Recorded;
@@ -286,14 +287,17 @@ impl Prepared<'_> {
     /// # Errors
     /// [`QueryError::UnknownProperty`].
     pub fn check(&self, property: &str) -> Result<Outcome, QueryError> {
+        self.check_admitting(property, Admitted::AllButSkew)
+    }
+
+    fn check_admitting(&self, property: &str, admitted: Admitted) -> Result<Outcome, QueryError> {
         let property = properties::find(property).ok_or_else(|| QueryError::UnknownProperty {
             name: property.into(),
             known: properties::all().iter().map(|entry| entry.id).collect(),
         })?;
 
-        let settled = self.settle(property);
-        let outcome = self.allow_for_gaps(property, settled);
-        Ok(self.conclude(property, outcome))
+        let conclude = |outcome| self.conclude(property, self.unless_digested(outcome));
+        Ok(excuses::weigh(self, property, self.settle(property), admitted, conclude))
     }
 
     /// Lets counterexamples keep the parts of their [conclusions](crate::explain::Conclusion), which reports are made from.
@@ -301,13 +305,6 @@ impl Prepared<'_> {
     #[must_use]
     pub fn for_report(self) -> Self {
         Self { is_for_report: true, ..self }
-    }
-
-    fn allow_for_gaps(&self, property: &'static PropertyEntry, outcome: Outcome) -> Outcome {
-        let outcome = self.unless_lost(property, outcome);
-        let outcome = self.unless_changed_unseen(property, outcome);
-        let outcome = self.unless_digested(outcome);
-        self.unless_sampled(property, outcome)
     }
 
     fn conclude(&self, property: &'static PropertyEntry, mut outcome: Outcome) -> Outcome {
@@ -363,7 +360,7 @@ impl Prepared<'_> {
             Some(starts) => self.for_all_starts(starts, self.unless_valid_if_empty(property, outcome, budget)),
             None => self.with_preludes(property, self.with_another_start(property, outcome)),
         };
-        let outcome = self.with_atomic_batches(self.unless_retried(outcome, budget), budget);
+        let outcome = self.with_atomic_batches(outcome, budget);
         self.as_recorded(self.without_later_aborts(property, outcome, budget), budget)
     }
 
@@ -473,6 +470,11 @@ impl Prepared<'_> {
         outcome.verdict = all.unwrap_or(outcome.verdict);
         outcome
     }
+}
+
+/// The verdict of an outcome on a history that we have made up, without what retries may explain.
+fn despite_retries(check: &Prepared<'_>, property: &'static PropertyEntry, outcome: Outcome) -> Verdict {
+    excuses::weigh(check, property, outcome, Admitted::Retries, |outcome| outcome).verdict
 }
 
 /// Whether a history is linearizable by a model that is not in the registry. See [`crate::check_model`].

@@ -1,6 +1,6 @@
 //! A part is not the whole: a violation is unknown if operations that were not recorded could explain it.
 //!
-//! A sample may lack any operation. A recording that begins late lacks those before its first one: `dequeue → 7` without an
+//! A recording that begins late lacks those before its first one: `dequeue → 7` without an
 //! `enqueue 7` is right if 7 was already in the queue. So a violated key is checked again after a *prelude*, the changes
 //! that its results presuppose. [`super::initial`] covers the states that a model has an option for.
 
@@ -13,17 +13,12 @@ use crate::history::{
 };
 use crate::models::{ModelEntry, Options};
 use crate::order::Sort;
-use crate::properties::{Decide, PropertyEntry};
+use crate::properties::PropertyEntry;
 use crate::verdict::{Cause, CauseKind, Counterexample, Outcome, Verdict};
 use std::collections::{BTreeMap, BTreeSet};
 
-const SAMPLED: &str = "the traces are sampled (`ot=th` in their trace state), so the operations that explain a result may be \
-                       missing; record all traces, or set `lenient` to check the rest";
 const LATE: &str =
     "the first results need operations that are not recorded, which may have run before the traces began";
-
-/// The models whose violations no further operation can mend.
-const MONOTONIC_MODELS: [&str; 2] = ["unique-ids", "echo"];
 
 /// A change before the recording.
 pub(super) struct Presupposed {
@@ -33,17 +28,6 @@ pub(super) struct Presupposed {
 }
 
 impl Prepared<'_> {
-    /// The outcome if the history is a sample.
-    pub(super) fn unless_sampled(&self, property: &PropertyEntry, mut outcome: Outcome) -> Outcome {
-        let needs_all = !matches!(property.decide, Decide::History(_)) && !MONOTONIC_MODELS.contains(&self.entry.id);
-        if self.history.is_sampled() && needs_all && matches!(outcome.verdict, Verdict::Violated(_)) {
-            outcome.verdict = Verdict::Unknown(Cause { kind: CauseKind::MissingData, detail: SAMPLED.to_owned() });
-            outcome.unknown.append(&mut outcome.violated);
-            outcome.unknown.sort();
-        }
-        outcome
-    }
-
     /// The outcome if operations may have run before the recording began.
     pub(super) fn with_preludes(&self, property: &'static PropertyEntry, mut outcome: Outcome) -> Outcome {
         let is_stated = Options(&self.options).states_start();
@@ -184,7 +168,8 @@ pub(super) fn extended(history: &History, prelude: &[Presupposed], indices: &[u3
         let op = history.operation(index);
         let (call, ret) = history.time_ns(index as usize).unwrap_or((op.call, op.ret));
         let placement = period.place(call, ret);
-        if period.since.is_some_and(|since| ret < since) {
+        let latest_return = if history.has_slack() { ret.max(op.ret) } else { ret };
+        if period.since.is_some_and(|since| latest_return < since) {
             continue;
         }
 

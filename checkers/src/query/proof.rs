@@ -4,7 +4,7 @@
 //! [`super::recheck`] has confirmed it from the start state that the whole history suggests. A reader who has only the
 //! counterexample may not know that state, so it gains the operations that reveal it, or else becomes an excerpt.
 
-use super::{Prepared, Query};
+use super::{Prepared, Query, despite_retries};
 use crate::budget::Shrink;
 use crate::explain::Conclusion;
 use crate::order::Sort;
@@ -83,7 +83,7 @@ impl Prepared<'_> {
             ..self.query.clone()
         };
 
-        match self.again(&part, &query).map(|part| part.settle(property).verdict) {
+        match self.again(&part, &query).map(|part| despite_retries(&part, property, part.settle(property))) {
             Ok(Verdict::Violated(_)) => true,
             // A limit casts no doubt on the recheck.
             Ok(Verdict::Unknown(cause)) => !matches!(cause.kind, CauseKind::MissingData | CauseKind::Unsupported),

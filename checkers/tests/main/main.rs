@@ -7,6 +7,7 @@ mod conclusions;
 mod despite_timeouts;
 mod etcd;
 mod exact;
+mod excuses;
 mod explanations;
 mod generate;
 mod happens_before;

@@ -91,8 +91,9 @@ fn what_only_retries_explain_is_no_violation_and_no_plain_pass() {
         let spans = script(text, command);
         assert_eq!([&set("database"), &lenient].map(|it| result(&spans, it).answer), [strict, relaxed], "{text}");
     }
-    desk_with(&script("SET k 0 | INCR k -> 5000", command), "")
-        .run("check spans.jsonl --lenient")
+    let jump = desk_with(&script("SET k 0 | INCR k -> 5000", command), "");
+    jump.run("check spans.jsonl --lenient").exits(1).says("`retries=20`");
+    jump.run("check spans.jsonl --lenient --model kv --model-option retries=4999")
         .exits(0)
         .says("; 1 key explained only by retries");
 

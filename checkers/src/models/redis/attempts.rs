@@ -4,15 +4,16 @@
 //! the recorded `DEL` comes last, and an attempt of it may come first. Two marks in the state keep an attempt within its span: the
 //! writes whose last attempt has run, and the write that has begun, after which nothing that precedes it may follow.
 
-use super::cell::Cell;
+use super::cell::{Cell, Command};
 use super::together::{MAX_SUCCESSORS, Part, RedisKeys};
-use crate::history::{History, Status};
+use crate::history::{History, Period, Placement, Status};
 use crate::models::{Call, Model, Unsupported};
 use crate::order::Sort;
 use std::collections::BTreeMap;
 
 pub(crate) struct Retrying {
-    pub keys: RedisKeys,
+    keys: RedisKeys,
+    period: Period,
     /// By operation: the writes that may have made an attempt before it.
     attempts: BTreeMap<u32, Vec<u32>>,
     /// By operation: the writes that it precedes, although their attempts may be tried before it.
@@ -50,6 +51,8 @@ pub(crate) struct Op {
     followers: Vec<u32>,
     /// Set if the operation may itself have been retried.
     write: Option<Write>,
+    /// Whether it may have taken effect outside the period.
+    is_optional: bool,
 }
 
 impl Retrying {
@@ -79,7 +82,13 @@ impl Retrying {
             running.push(index);
         }
 
-        let mut model = Self { keys, attempts: BTreeMap::new(), followers: BTreeMap::new(), horizons: BTreeMap::new() };
+        let mut model = Self {
+            keys,
+            period: Period::default(),
+            attempts: BTreeMap::new(),
+            followers: BTreeMap::new(),
+            horizons: BTreeMap::new(),
+        };
         returned.order_by_number(|&index| ret(index));
         for (write, others) in overlaps {
             let Some(first_call) = others.iter().map(|&other| call(other)).min() else { continue };
@@ -94,6 +103,15 @@ impl Retrying {
             }
         }
         model
+    }
+
+    /// The model for the operations that overlap a period. The keys start it in an unknown state, and an operation across one
+    /// of its ends has no result. Unlike a pending one, it stays within its span, and may be retried there.
+    pub(crate) fn within(mut self, period: Period) -> Self {
+        if period.since.is_some() {
+            self.keys.keys.iter_mut().for_each(|(_, model)| model.forget_start());
+        }
+        Self { period, ..self }
     }
 
     /// Whether any attempt may have run by a time.
@@ -161,9 +179,19 @@ impl Model for Retrying {
             attempts.push(Attempt { write, parts });
         }
 
-        let call = history.operation(index).call;
+        let operation = history.operation(index);
+        let call = operation.call;
+        let is_optional = operation.status == Status::Ok && self.period.place(call, operation.ret) != Placement::Inside;
+        let mut parts = self.keys.parse_recorded(history, index)?;
+        if is_optional {
+            for Part { command, .. } in &mut parts {
+                *command = Command { attempts: command.attempts.clone(), ..command.clone().without_reply() };
+            }
+        }
+
         Ok(Op {
-            parts: self.keys.parse_recorded(history, index)?,
+            parts,
+            is_optional,
             attempts,
             followers: self.followers.get(&index).cloned().unwrap_or_default(),
             write: self.horizons.get(&index).map(|&horizon| Write { index, call, horizon }),
@@ -184,6 +212,9 @@ impl Model for Retrying {
         for (position, mut before) in self.attempted(state, &op.attempts).into_iter().enumerate() {
             let mut after = Vec::new();
             self.keys.step(&before.cells, &op.parts, &mut after);
+            if op.is_optional && !after.contains(&before.cells) {
+                after.push(before.cells.clone());
+            }
             after.retain(|cells| !without_attempts.contains(cells));
             if position == 0 {
                 without_attempts.clone_from(&after);

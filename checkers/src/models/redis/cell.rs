@@ -74,9 +74,16 @@ pub(crate) struct Command {
     pub(super) now: i64,
     pub(super) expiry: Option<Expiry>,
     /// What the unrecorded attempts of overlapping commands may have done before it.
-    pub(super) attempts: Vec<Change>,
+    pub(super) attempts: Vec<Repeated>,
     /// The same with stand-ins for private values.
     pub(super) shown: Option<Box<Self>>,
+}
+
+/// A change that may have been applied once, and up to `repeats` more times.
+#[derive(Clone, Debug, PartialEq, Eq, Hash)]
+pub(super) struct Repeated {
+    pub(super) change: Change,
+    pub(super) repeats: i64,
 }
 
 /// A miss at a time when its key may have expired, for methods that know only reads and writes.
@@ -127,25 +134,21 @@ impl Command {
 }
 
 impl Cell {
-    const UNKNOWN: Self = Self { content: Content::Unknown, deadline: i64::MIN };
+    pub(super) const UNKNOWN: Self = Self { content: Content::Unknown, deadline: i64::MIN };
     pub(super) const UNTRACKED: Self = Self { content: Content::Untracked, deadline: i64::MIN };
     const ABSENT: Self = Self { content: Content::Known(Value::Nil), deadline: OPEN };
 
     /// Pushes the states after a command.
-    pub(super) fn step(&self, command: &Command, retries: Retries, next: &mut Vec<Self>) {
+    pub(super) fn step(&self, command: &Command, retries: Retries, max_retries: i64, next: &mut Vec<Self>) {
         if self.content == Content::Untracked {
             let overwrites = command.change.overwrites();
-            return next.extend(if overwrites {
-                self.clone().change(&command.change, false)
-            } else {
-                Some(self.clone())
-            });
+            return next.extend(if overwrites { self.clone().change(&command.change, 0) } else { Some(self.clone()) });
         }
 
         let is_unknown = self.content == Content::Unknown;
         let present = Self { content: Content::Present, ..*self };
         let kept = if is_unknown { &present } else { self };
-        let if_kept = kept.apply(command, retries != Retries::Never);
+        let if_kept = kept.apply(command, if retries == Retries::Never { 0 } else { max_retries });
 
         // A TTL that no span shows, and just as many retries as it takes, would excuse every duplicate total.
         let is_duplicate = matches!((&command.change, &self.content),
@@ -153,7 +156,8 @@ impl Cell {
         let may_recount = retries == Retries::Anywhere && !(is_duplicate && self.deadline == Self::UNKNOWN.deadline);
 
         let may_be_gone = is_unknown || self.deadline <= command.now;
-        let if_gone = may_be_gone.then(|| Self::ABSENT.apply(command, may_recount)).flatten();
+        let if_gone =
+            may_be_gone.then(|| Self::ABSENT.apply(command, if may_recount { max_retries } else { 0 })).flatten();
         next.extend(if_gone.filter(|after| Some(after) != if_kept.as_ref()));
         next.extend(if_kept);
 
@@ -161,18 +165,18 @@ impl Cell {
         for attempt in &command.attempts {
             let before =
                 attempted.iter().chain([kept]).cloned().chain((may_be_gone && may_recount).then_some(Self::ABSENT));
-            let after: Vec<Self> = before.filter_map(|cell| cell.change(attempt, true)).collect();
+            let after: Vec<Self> = before.filter_map(|cell| cell.change(&attempt.change, attempt.repeats)).collect();
             attempted.extend(after);
         }
-        next.extend(attempted.iter().filter_map(|cell| cell.apply(command, true)));
+        next.extend(attempted.iter().filter_map(|cell| cell.apply(command, max_retries)));
     }
 
     fn is_present(&self) -> bool {
         self.content != Self::ABSENT.content
     }
 
-    fn apply(&self, command: &Command, may_repeat: bool) -> Option<Self> {
-        self.observe(&command.found)?.change(&command.change, may_repeat)
+    fn apply(&self, command: &Command, repeats: i64) -> Option<Self> {
+        self.observe(&command.found)?.change(&command.change, repeats)
     }
 
     fn observe(&self, found: &Found) -> Option<Self> {
@@ -191,7 +195,7 @@ impl Cell {
         fits.then(|| self.clone())
     }
 
-    fn change(self, change: &Change, may_repeat: bool) -> Option<Self> {
+    fn change(self, change: &Change, repeats: i64) -> Option<Self> {
         Some(match change {
             Change::Nothing => self,
             Change::Set { if_present, .. } if *if_present == Some(!self.is_present()) => self,
@@ -201,11 +205,9 @@ impl Cell {
             Change::Blur => Self { content: Content::Present, ..self },
             Change::Delete => Self::ABSENT,
             Change::Increment { amount, total } => {
-                Self { content: self.content.incremented(*amount, *total, may_repeat)?, ..self }
+                Self { content: self.content.incremented(*amount, *total, repeats)?, ..self }
             }
-            Change::Append { tail, length } => {
-                Self { content: self.content.appended(tail, *length, may_repeat)?, ..self }
-            }
+            Change::Append { tail, length } => Self { content: self.content.appended(tail, *length, repeats)?, ..self },
             Change::Expire { .. } if !self.is_present() => self,
             Change::Expire { deadline, is_certain: true } => Self { deadline: *deadline, ..self },
             Change::Expire { deadline, .. } => Self { deadline: self.deadline.min(*deadline), ..self },

@@ -47,8 +47,9 @@ impl Content {
         }
     }
 
-    /// `None` if the total is impossible. Without a total, the server may have refused the value.
-    pub(super) fn incremented(&self, amount: i64, total: Option<i64>, may_repeat: bool) -> Option<Self> {
+    /// `None` if the total is impossible. Without a total, the server may have refused the value. The command may have been
+    /// applied up to `repeats` more times.
+    pub(super) fn incremented(&self, amount: i64, total: Option<i64>, repeats: i64) -> Option<Self> {
         let refused = || total.is_none().then(|| self.clone());
         let (least, most) = match self {
             Self::Known(Value::Nil) => (0, 0),
@@ -64,8 +65,9 @@ impl Content {
             return refused();
         }
 
-        let low = if least == i64::MIN || may_repeat && amount < 0 { i64::MIN } else { least.saturating_add(amount) };
-        let high = if most == i64::MAX || may_repeat && amount > 0 { i64::MAX } else { most.saturating_add(amount) };
+        let repeated = amount.saturating_mul(repeats.saturating_add(1));
+        let low = if least == i64::MIN { i64::MIN } else { least.saturating_add(amount.min(repeated)) };
+        let high = if most == i64::MAX { i64::MAX } else { most.saturating_add(amount.max(repeated)) };
         let Some(total) = total.or((low == high).then_some(low)) else { return Some(Self::Integer(low..=high)) };
 
         let is_in_step = least < most || attempts(i128::from(total) - i128::from(least), amount.into()).is_some();
@@ -73,7 +75,7 @@ impl Content {
     }
 
     /// `None` if the length is impossible.
-    pub(super) fn appended(&self, tail: &Value, length: Option<i64>, may_repeat: bool) -> Option<Self> {
+    pub(super) fn appended(&self, tail: &Value, length: Option<i64>, repeats: i64) -> Option<Self> {
         let former = if let Self::Known(value) = self { Some(value) } else { None };
         let (head, tail) = (former.and_then(bytes), bytes(tail));
         let before = match (self, &head) {
@@ -83,9 +85,9 @@ impl Content {
         };
 
         let added = tail.as_ref().map_or(1, String::len) as i64;
-        let is_open = tail.is_none() || may_repeat && added > 0;
+        let repeated = added.saturating_mul(repeats.saturating_add(1));
         let low = before.start().saturating_add(added);
-        let high = if is_open { i64::MAX } else { before.end().saturating_add(added) };
+        let high = if tail.is_none() { i64::MAX } else { before.end().saturating_add(repeated) };
         let length = length.or((low == high).then_some(low));
         if length.is_some_and(|length| !(low..=high).contains(&length)) {
             return None;

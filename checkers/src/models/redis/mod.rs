@@ -25,7 +25,7 @@ use super::{Access, Call, Model, OptionDoc, Unsupported};
 use crate::history::commands::{self, CommandField, is_command, is_plain};
 use crate::history::{History, OPEN, Status, Value};
 use crate::specification::call;
-use cell::{Cell, Change, Command, Expiry, Found};
+use cell::{Cell, Change, Command, Expiry, Found, Repeated};
 use content::Content;
 use survey::{Running, Survey, interval};
 
@@ -33,6 +33,16 @@ pub(crate) const EVICTS: OptionDoc = OptionDoc {
     name: "evicts",
     summary: "whether a key in Redis spans may vanish at any time, as under `maxmemory`",
     default: "false",
+    guess: None,
+};
+
+/// The default of `maxRetriesPerRequest` in ioredis.
+const DEFAULT_RETRIES: i64 = 20;
+
+pub(crate) const RETRIES: OptionDoc = OptionDoc {
+    name: "retries",
+    summary: "how often a client may have retried an `INCR` or `APPEND` inside one Redis span",
+    default: "20",
     guess: None,
 };
 
@@ -53,6 +63,9 @@ pub(crate) struct RedisString {
     /// The first command that shows or replaces an unknown start.
     resolver: Option<u32>,
     retries: Retries,
+    max_retries: i64,
+    /// The largest amount of an increment, without its sign.
+    max_amount: i64,
     /// With [`Retries::Anywhere`]: each kind of unrecorded attempt, and the commands that may make it.
     attempts: Vec<(Change, Running)>,
 }
@@ -65,6 +78,8 @@ impl RedisString {
         let model = Self {
             resolver: None,
             retries: Retries::Adjacent,
+            max_retries: premises.max_retries,
+            max_amount: 1,
             attempts: Vec::new(),
             start: Cell {
                 content: stated.map_or(Content::Unknown, Content::Known),
@@ -114,7 +129,18 @@ impl RedisString {
                 attempts.push((kind, running));
             }
         }
-        Some(Self { retries, attempts, ..self.clone() })
+
+        let amounts = indices.iter().filter_map(|&index| match self.parse_recorded(history, index).ok()?.change {
+            Change::Increment { amount, .. } => Some(amount.saturating_abs()),
+            _ => None,
+        });
+        Some(Self { retries, attempts, max_amount: amounts.fold(1, i64::max), ..self.clone() })
+    }
+
+    /// Lets the key start with any value, even one that a recorded write has stored.
+    fn forget_start(&mut self) {
+        self.start = Cell::UNKNOWN;
+        self.has_only_known_writes = false;
     }
 
     /// Whether a key needs this model. One with only plain commands, no stated value and no sign of an expiry is a register, which has
@@ -261,10 +287,17 @@ impl Model for RedisString {
         let command =
             self.command(&call(history, index), history.fields(index as usize), *interval(history, index).end())?;
 
-        let by_others = self.attempts.iter().filter(|(kind, running)| {
-            running.during(&interval(history, index)) > usize::from(command.change.attempt().as_ref() == Some(kind))
-        });
-        let attempts = by_others.map(|(kind, _)| kind.clone()).collect();
+        let mut attempts = Vec::new();
+        for (kind, running) in &self.attempts {
+            let own = usize::from(command.change.attempt().as_ref() == Some(kind));
+            let others = running.during(&interval(history, index)).saturating_sub(own) as i64;
+
+            // An attempt counts in steps of 1. Each of the others may have made all of its attempts.
+            let steps = others.saturating_mul(self.max_retries).saturating_mul(self.max_amount);
+            if steps > 0 {
+                attempts.push(Repeated { change: kind.clone(), repeats: steps - 1 });
+            }
+        }
         Ok(Command { expiry: self.expiry(history, index).filter(|_| !self.is_literal), attempts, ..command })
     }
 
@@ -275,7 +308,7 @@ impl Model for RedisString {
     fn step(&self, cell: &Cell, command: &Command, next: &mut Vec<Cell>) {
         match (&command.found, &command.change) {
             (Found::Anything, Change::Nothing) => next.push(cell.clone()),
-            _ => cell.step(command, self.retries, next),
+            _ => cell.step(command, self.retries, self.max_retries, next),
         }
     }
 

@@ -1,6 +1,6 @@
-//! What the options of `kv` state about a Redis server: how its keys start, and whether it evicts them.
+//! What the options of `kv` state about a Redis server: how its keys start, whether it evicts them, and how often clients retry.
 
-use super::EVICTS;
+use super::{DEFAULT_RETRIES, EVICTS, RETRIES};
 use crate::history::commands::stored;
 use crate::history::{History, Value};
 use crate::models::Options;
@@ -14,6 +14,7 @@ pub(crate) struct Premises {
     /// The option `initial`: what a client may report for an absent key, besides null.
     pub(super) absent: Value,
     pub(super) evicts: bool,
+    pub(crate) max_retries: i64,
 }
 
 impl Premises {
@@ -26,6 +27,7 @@ impl Premises {
             contents: is_start_known.then(|| contents.collect()),
             absent: as_stored(&options.value("initial")),
             evicts: history.recording().evicts || options.value(EVICTS.name) == Value::Bool(true),
+            max_retries: options.value(RETRIES.name).as_int().unwrap_or(DEFAULT_RETRIES),
         }
     }
 

@@ -9,7 +9,7 @@ use std::collections::BTreeMap;
 /// Each key of a batch may double its outcomes. Beyond so many, further ambiguous keys are no longer tracked.
 pub(super) const MAX_SUCCESSORS: usize = 256;
 
-#[derive(Default)]
+#[derive(Clone, Default)]
 pub(crate) struct RedisKeys {
     /// In order of the keys.
     pub keys: Vec<(Value, RedisString)>,

@@ -20,6 +20,7 @@ use super::{Candidates, MAX_COMBINATIONS, Violated, candidates, observed};
 use crate::budget::Shrink;
 use crate::history::{History, Value};
 use crate::models::Start;
+use crate::query::despite_retries;
 use crate::query::{Prepared, Query};
 use crate::verdict::{Counterexample, Verdict};
 use crate::vocabulary::operations::has_no_result;
@@ -66,8 +67,8 @@ impl Prepared<'_> {
         };
         let judge = |history: &History| {
             trials.set(trials.get().checked_sub(1)?);
-            let outcome = self.again(history, &query).ok()?.decide(object.property, &query.budget);
-            Some(outcome.verdict)
+            let check = self.again(history, &query).ok()?;
+            Some(despite_retries(&check, object.property, check.decide(object.property, &query.budget)))
         };
 
         // An empty dequeue or a failed cas must keep its result, because without one it might have changed something.

@@ -3,16 +3,15 @@
 //! A part of a batch that no other command on its key competes with can take effect at any moment of its interval. So only the
 //! keys of batches with two contended parts are searched together, and most recordings have few of those.
 
-use super::retries::{RETRIED, may_repeat};
 use crate::budget::Budget;
 use crate::explain::words;
 use crate::history::commands::CommandField;
 use crate::history::{Status, Value};
-use crate::models::redis::{RedisKeys, RedisString, Retrying};
+use crate::models::redis::{RedisKeys, RedisString};
 use crate::order::Sort;
-use crate::properties::{Subject, linearizability};
+use crate::properties::{Object, Subject, linearizability};
 use crate::query::Prepared;
-use crate::verdict::{Because, Cause, CauseKind, Counterexample, Outcome, Verdict};
+use crate::verdict::{Because, Counterexample, Outcome, Verdict};
 use std::collections::{BTreeMap, BTreeSet};
 
 /// The engine of the counterexamples.
@@ -25,9 +24,9 @@ impl Prepared<'_> {
             return outcome;
         }
 
-        for group in self.connected(self.contended_batches(&outcome)) {
+        for group in self.groups_of_batches(&outcome) {
             let keys: Vec<Value> = group.keys.iter().map(|(key, _)| key.clone()).collect();
-            let verdict = self.decide_group(group, budget);
+            let verdict = self.decide_group(&group, budget);
             match &verdict {
                 Verdict::Holds(_) => continue,
                 Verdict::Violated(found) => outcome.violated.push(found[0].partition.clone()),
@@ -40,13 +39,28 @@ impl Prepared<'_> {
         outcome
     }
 
+    /// The groups among the keys that are valid alone.
+    pub(in crate::query) fn groups_of_batches(&self, outcome: &Outcome) -> Vec<RedisKeys> {
+        let mut invalid: BTreeSet<&Value> = outcome.violated.iter().chain(&outcome.unknown).collect();
+        if let Verdict::Violated(examples) = &outcome.verdict {
+            for torn in examples.iter().filter(|example| example.engine == ATOMIC) {
+                invalid.remove(&torn.partition);
+            }
+        }
+        self.connected(self.contended_batches(|key| !invalid.contains(key)))
+    }
+
+    /// The group of one key, if batches have several parts on it.
+    pub(in crate::query) fn batches_within(&self, key: &Value) -> Option<RedisKeys> {
+        self.connected(self.contended_batches(|other| other == key)).pop()
+    }
+
     /// The contended parts of each batch on the valid keys, in order. A batch with an error may have been applied in part.
-    fn contended_batches(&self, outcome: &Outcome) -> Vec<Vec<u32>> {
+    fn contended_batches(&self, is_valid: impl Fn(&Value) -> bool) -> Vec<Vec<u32>> {
         let field = |field: CommandField, index: u32| field.of(self.history.fields(index as usize));
         let mut batches: BTreeMap<&Value, Vec<u32>> = BTreeMap::new();
         for (key, indices) in &self.objects {
-            let is_valid = outcome.violated.binary_search(key).is_err() && outcome.unknown.binary_search(key).is_err();
-            if !is_valid || indices.iter().all(|&index| field(CommandField::Batch, index).is_none()) {
+            if !is_valid(key) || indices.iter().all(|&index| field(CommandField::Batch, index).is_none()) {
                 continue;
             }
             for index in
@@ -111,27 +125,24 @@ impl Prepared<'_> {
         groups
     }
 
-    fn decide_group(&self, group: RedisKeys, budget: &Budget) -> Verdict {
+    /// The operations of a group, in which the first part of a batch stands for all.
+    pub(in crate::query) fn object_of(&self, group: &RedisKeys) -> Object {
         let all: BTreeSet<u32> = group.keys.iter().flat_map(|(key, _)| self.operations_on(key)).copied().collect();
         let represented: BTreeSet<u32> = group.batches.values().flat_map(|parts| &parts[1..]).copied().collect();
-        let object = (group.keys[0].0.clone(), Vec::from_iter(&all - &represented));
-
-        let objects = std::slice::from_ref(&object);
-        let subject = Subject { history: self.history, model: &group, objects, shrink: self.query.shrink };
-        let mut example = match linearizability::decide(&subject, &object, budget) {
-            Verdict::Violated(mut found) => found.swap_remove(0),
-            verdict => return verdict,
-        };
-
-        let model = Retrying::new(group, self.history, &object.1, may_repeat);
-        let with_retries = self.search_for_retries(&model, &object, &example, budget);
-        if !self.survives(&mut example, with_retries) {
-            return Verdict::Unknown(Cause { kind: CauseKind::MissingData, detail: RETRIED.to_owned() });
-        }
-        Verdict::Violated(vec![self.with_all_parts(&model.keys, &example)])
+        (group.keys[0].0.clone(), Vec::from_iter(&all - &represented))
     }
 
-    fn with_all_parts(&self, group: &RedisKeys, found: &Counterexample) -> Counterexample {
+    fn decide_group(&self, group: &RedisKeys, budget: &Budget) -> Verdict {
+        let object = self.object_of(group);
+        let objects = std::slice::from_ref(&object);
+        let subject = Subject { history: self.history, model: group, objects, shrink: self.query.shrink };
+        match linearizability::decide(&subject, &object, budget) {
+            Verdict::Violated(found) => Verdict::Violated(vec![self.with_all_parts(group, &found[0])]),
+            verdict => verdict,
+        }
+    }
+
+    pub(in crate::query) fn with_all_parts(&self, group: &RedisKeys, found: &Counterexample) -> Counterexample {
         let from = found.failed_at.or(found.operations.last().copied()).unwrap_or_default();
         let key = |index: u32| &self.history.operation(index).key;
         let parts = group.parts(from).into_iter().map(|it| format!("`{}` of {}", words(self.history, it), key(it)));

@@ -1,12 +1,11 @@
 //! Checks the commands of Redis: gives each key its model, and says what in a deployment may explain a violation.
 //!
-//! [`atomic`] checks batches across keys, [`retries`] allows for repeated commands, and [`skew`] for the clocks of several hosts.
+//! [`atomic`] checks batches across keys, and [`retries`] finds the keys that need repeated commands.
 //! [`plain`] translates commands for those who lack the model.
 
 mod atomic;
 mod plain;
 mod retries;
-mod skew;
 
 pub(super) use atomic::ATOMIC;
 #[doc(hidden)]
@@ -15,7 +14,7 @@ pub use plain::PlainHistory;
 use super::Prepared;
 use super::rounds::AFTER_VIOLATION;
 use crate::budget::{Budget, Shrink};
-use crate::history::commands::{EXISTS, EXPIRE, REMOVE, UNKNOWN_WRITE, is_command, is_plain};
+use crate::history::commands::{EXISTS, EXPIRE, REMOVE, UNKNOWN_WRITE, is_command, is_cumulative, is_plain};
 use crate::history::{History, Value};
 use crate::models::redis::{Premises, RedisString};
 use crate::models::{AnyModel, ModelEntry, Options};
@@ -31,7 +30,7 @@ const EVICTED: &str = "if the server evicts keys (`maxmemory`), set the model op
 const UNTRACED: &str = "a client that is not instrumented may have written the key";
 
 impl Prepared<'_> {
-    fn premises(&self) -> Premises {
+    pub(super) fn premises(&self) -> Premises {
         Premises::new(self.history, Options(&self.options), !self.has_unknown_starts())
     }
 
@@ -105,10 +104,18 @@ impl Prepared<'_> {
         let is_one_key = self.history.is_cache_key(&example.partition) && example.engine != ATOMIC;
         let Some(from) = example.failed_at.filter(|_| self.checks_commands() && is_one_key) else { return };
 
-        let model = RedisString::new(self.history, &[], &Premises::new(self.history, Options(&self.options), false));
+        let premises = Premises::new(self.history, Options(&self.options), false);
+        let model = RedisString::new(self.history, &[], &premises);
         let text = if model.found_nothing(self.history, from) { EVICTED } else { UNTRACED };
         let position = example.because.iter().position(|step| step.kind == "anomaly").unwrap_or(example.because.len());
         example.because.insert(position, Because { kind: "assumption", from, to: None, text: text.to_owned() });
+
+        let indices = self.operations_on(&example.partition);
+        if indices.iter().any(|&index| is_cumulative(self.history.function(index as usize))) {
+            let most = premises.max_retries;
+            let text = format!("if a client may retry a command more often, raise the model option `retries={most}`");
+            example.because.insert(position + 1, Because { kind: "assumption", from, to: None, text });
+        }
     }
 }
 

@@ -13,6 +13,7 @@ use crate::models::Options;
 use crate::models::redis::{Premises, RedisString};
 use crate::models::store::CONTENTS;
 use crate::properties::{Object, linearizability};
+use crate::query::despite_retries;
 use crate::query::{Query, by_key, prepare};
 use crate::verdict::Verdict;
 use rayon::prelude::*;
@@ -104,7 +105,9 @@ impl History {
         let query =
             Query { model: Some("kv"), shrink: Shrink::Off, budget: brief_budget(self.len()), ..Query::default() };
         let prepared = has_batches.then(|| prepare(self, &query).ok()).flatten();
-        let Some(Verdict::Violated(examples)) = prepared.map(|it| it.settle(&linearizability::ENTRY).verdict) else {
+        let property = &linearizability::ENTRY;
+        let Some(Verdict::Violated(examples)) = prepared.map(|it| despite_retries(&it, property, it.settle(property)))
+        else {
             return BTreeSet::new();
         };
 

@@ -1,0 +1,141 @@
+//! Checks a key before and after a gap that has explained one of its violations. After each gap, it starts in an unknown state.
+
+use super::{Acquittal, Hearing, is_memoryless};
+use crate::history::{OPEN, Period, Recording, Status, Value};
+use crate::query::Query;
+use crate::query::partial::{extended, renumber};
+use crate::verdict::{Counterexample, Verdict};
+use std::collections::BTreeSet;
+
+/// Each gap that explains a violation costs another check of the key. After so many in one direction, the key stays unknown.
+const MAX_RESUMPTIONS: usize = 64;
+
+/// A search that reaches its limit costs far more than one that explains.
+const MAX_UNDECIDED: usize = 4;
+
+/// A violation of a key that no excuse explains, or else why the key is unknown.
+pub(super) fn unexplained(
+    hearing: &Hearing<'_, '_>,
+    key: &Value,
+    first: Acquittal,
+) -> Result<Counterexample, Acquittal> {
+    if !is_memoryless(hearing.check, hearing.property) {
+        return Err(first);
+    }
+
+    let gap = first.gap;
+    let indices = hearing.check.operations_on(key);
+    let mut rest = Rest { hearing, key, indices, steps_back: 0, undecided: 0, is_cut_short: false };
+    if let Some(example) = rest.before(None, gap.from).or_else(|| rest.after(gap.until)) {
+        return Ok(example);
+    }
+
+    let mut acquittal = first;
+    if rest.is_cut_short && !acquittal.is_undecided() {
+        acquittal.cause.detail += "; the search for other violations of the key reached its limit";
+    }
+    Err(acquittal)
+}
+
+struct Rest<'r, 'h> {
+    hearing: &'r Hearing<'r, 'h>,
+    key: &'r Value,
+    indices: &'r [u32],
+    steps_back: usize,
+    undecided: usize,
+    is_cut_short: bool,
+}
+
+impl Rest<'_, '_> {
+    /// A violation that was complete before a time. A counterexample need not be the one that ends first.
+    fn before(&mut self, since: Option<i64>, mut until: i64) -> Option<Counterexample> {
+        let returns = self.times().map(|(_, ret)| ret);
+        let first_return = returns.filter(|ret| since.is_none_or(|since| *ret >= since)).min()?;
+
+        while until > first_return {
+            if self.steps_back == MAX_RESUMPTIONS {
+                self.is_cut_short = true;
+                break;
+            }
+            match self.violation_in(Period { since, until: Some(until) })? {
+                Ok(example) => return Some(example),
+                Err(earlier) if earlier.gap.from < until => until = earlier.gap.from,
+                Err(_) => break,
+            }
+            self.steps_back += 1;
+        }
+        None
+    }
+
+    /// A violation that begins after a time.
+    fn after(&mut self, time: i64) -> Option<Counterexample> {
+        let mut since = time.checked_add(1)?;
+        for _ in 0..MAX_RESUMPTIONS {
+            // One step passes all gaps before the key's next operation.
+            let later = self.times().filter(|(_, ret)| (since..OPEN).contains(ret));
+            since = later.map(|(call, _)| call).min()?.max(since);
+
+            // A write across the start counts as pending, so it explains its value long after it has returned.
+            let pause = Some(self.next_pause_in_writes(since)).filter(|pause| *pause > since);
+
+            let gap = match self.violation_in(Period { since: Some(since), until: None }) {
+                Some(Ok(example)) => return Some(example),
+                Some(Err(acquittal)) => acquittal.gap,
+                None => {
+                    since = pause?;
+                    continue;
+                }
+            };
+            if let Some(between) = self.before(Some(since), gap.from) {
+                return Some(between);
+            }
+            since = pause.filter(|pause| *pause < gap.from).or(gap.until.max(since).checked_add(1))?;
+        }
+        self.is_cut_short = true;
+        None
+    }
+
+    /// What the excuses say about the key with only the results within a period; `None` if that shows no violation.
+    fn violation_in(&mut self, period: Period) -> Option<Result<Counterexample, Acquittal>> {
+        if self.undecided == MAX_UNDECIDED {
+            return None;
+        }
+
+        let check = self.hearing.check;
+        let whole = check.history.recording();
+        let recording = Recording {
+            is_excerpt: true,
+            start_deadline: whole.start_deadline.filter(|_| period.since.is_none()),
+            ..whole.of_keys([self.key])
+        };
+        let history = extended(check.history, &[], self.indices, period)?.recorded(recording);
+        let query = Query { model: Some(check.entry.id), options: &check.options, ..check.query.clone() };
+        let verdict = check.again(&history, &query).ok()?.settle(self.hearing.property).verdict;
+        let Verdict::Violated(mut found) = verdict else { return None };
+
+        // The excuses see the whole history, in which an operation across an end of the period has its own end.
+        let mut example = found.swap_remove(0);
+        renumber(&mut example, &history, self.indices);
+        let answer = self.hearing.ask_all(example, period);
+        if answer.as_ref().is_err_and(Acquittal::is_undecided) {
+            self.undecided += 1;
+            self.is_cut_short = true;
+        }
+        Some(answer)
+    }
+
+    fn times(&self) -> impl Iterator<Item = (i64, i64)> {
+        self.indices.iter().filter_map(|&index| self.hearing.check.history.time_ns(index as usize))
+    }
+
+    /// The first time from `since` on at which no completed write is running.
+    fn next_pause_in_writes(&self, since: i64) -> i64 {
+        let check = self.hearing.check;
+        let is_write = |&&index: &&u32| check.history.operation(index).status == Status::Ok && check.overwrites(index);
+        let writes = self.indices.iter().filter(is_write);
+        let times: BTreeSet<(i64, i64)> = writes.filter_map(|&index| check.history.time_ns(index as usize)).collect();
+        times
+            .into_iter()
+            .fold(since, |pause, (call, ret)| if call < pause { pause.max(ret.saturating_add(1)) } else { pause })
+    }
+}

@@ -1,0 +1,126 @@
+//! A small difference between the clocks of hosts.
+//!
+//! A command takes less time than clocks usually differ by, so timestamps alone would accuse a correct server. Reports call a
+//! violation that skew explains unknown, but keep its counterexample, so that baselines and suppressions still know it.
+
+use super::outdated::is_outdated_read;
+use super::{Admitted, Answer, Case, Excuse, Gap, is_memoryless, recorded_times, weigh};
+use crate::budget::{Budget, Shrink};
+use crate::history::commands::{PLAUSIBLE_SKEW_NANOS, SKEW_STEP, SKEW_SUSPECTED};
+use crate::history::{Completion, History, HistoryBuilder, OPEN, Period, Placement, Recording, Value};
+use crate::properties::TimeUse;
+use crate::query::Query;
+use crate::query::rounds::AFTER_VIOLATION;
+use crate::verdict::{CauseKind, Verdict};
+use std::collections::BTreeSet;
+
+pub(super) struct SkewedClocks;
+
+impl Excuse for SkewedClocks {
+    fn id(&self) -> &'static str {
+        SKEW_STEP
+    }
+
+    fn sentence(&self, _: &Case<'_, '_>) -> String {
+        SKEW_SUSPECTED.to_owned()
+    }
+
+    fn keeps_counterexample(&self) -> bool {
+        true
+    }
+
+    fn ask(&self, case: &Case<'_, '_>) -> Answer {
+        let Case { check, example, .. } = *case;
+        let history = check.history;
+        if case.property.time == TimeUse::None || check.custom.is_some() || !history.has_several_hosts() {
+            return Answer::DoesNotApply;
+        }
+        let keys: BTreeSet<&Value> = example.operations.iter().map(|&index| &history.operation(index).key).collect();
+        if !keys.iter().all(|key| history.is_cache_key(key)) {
+            return Answer::DoesNotApply;
+        }
+
+        let is_memoryless = is_memoryless(check, case.property);
+        if is_memoryless && is_outdated_read(case, PLAUSIBLE_SKEW_NANOS) {
+            return Answer::Remains(example.clone());
+        }
+
+        // A period will do only if it shows the violation: otherwise it would hold whatever the clocks are.
+        let own = (is_memoryless && keys.len() == 1).then(|| by_host(case, &keys, period(case)));
+        let own = own.filter(|own| matches!(verdict(case, own), Some(Verdict::Violated(_))));
+        let by_host = own.unwrap_or_else(|| by_host(case, &keys, case.part));
+        if by_host.processes().len() < 2 {
+            return Answer::DoesNotApply;
+        }
+
+        match verdict(case, &by_host.with_uncertain_clocks(PLAUSIBLE_SKEW_NANOS)) {
+            Some(Verdict::Violated(_)) => Answer::Remains(example.clone()),
+            Some(Verdict::Unknown(cause)) if cause.kind == CauseKind::Unsupported => Answer::DoesNotApply,
+            Some(Verdict::Unknown(limit)) if limit.kind != CauseKind::MissingData => Answer::Undecided(limit),
+            Some(_) => {
+                let end = case.end(recorded_times);
+                Answer::Explains(Gap { from: end, until: end })
+            }
+            None => Answer::DoesNotApply,
+        }
+    }
+}
+
+/// The period of a counterexample, widened by the skew and to the ends of the operations that overlap it.
+fn period(case: &Case<'_, '_>) -> Period {
+    let indices = case.check.operations_on(&case.example.partition);
+    let start = case.start(indices, recorded_times, PLAUSIBLE_SKEW_NANOS);
+    let since = start.map(|start| start.saturating_sub(PLAUSIBLE_SKEW_NANOS));
+    let until = case.end(recorded_times).saturating_add(PLAUSIBLE_SKEW_NANOS);
+
+    let times = indices.iter().map(|&index| recorded_times(case.check.history, index));
+    let overlapping = times.filter(|(call, ret)| *call <= until && (since.unwrap_or(i64::MIN)..OPEN).contains(ret));
+    let first_call = overlapping.clone().map(|(call, _)| call).min();
+    let last_return = overlapping.map(|(_, ret)| ret).max();
+    Period { since: since.min(first_call).max(case.part.since), until: last_return.map(|ret| ret + 1) }
+}
+
+/// The commands on some keys, with a process for each host: the processes of a host share its clock, and so keep their order.
+///
+/// Commands that only the skew may bring into the period count as pending.
+fn by_host(case: &Case<'_, '_>, keys: &BTreeSet<&Value>, period: Period) -> History {
+    let history = case.check.history;
+    let whole = history.recording();
+    let reach = Period {
+        since: period.since.map(|since| since.saturating_sub(PLAUSIBLE_SKEW_NANOS)),
+        until: period.until.map(|until| until.saturating_add(PLAUSIBLE_SKEW_NANOS)),
+    };
+
+    let mut builder = HistoryBuilder::new();
+    for &index in keys.iter().flat_map(|key| case.check.operations_on(key)) {
+        let (call, ret) = recorded_times(history, index);
+        if reach.place(call, ret) == Placement::Outside {
+            continue;
+        }
+        builder.set_fields(history.fields(index as usize).clone());
+        history.copy_to(&mut builder, index, |copy| {
+            copy.process = whole.hosts.get(copy.process).map_or("", |host| host);
+            if period.place(call, ret) != Placement::Inside {
+                copy.completion = Completion::Info;
+            }
+        });
+    }
+
+    let recording = Recording {
+        is_excerpt: whole.is_excerpt || period.since.is_some(),
+        start_deadline: whole.start_deadline.filter(|_| period.since.is_none()),
+        losses: whole.losses_of(keys.iter().copied()).filter(|loss| period.is_affected_by(loss)).cloned().collect(),
+        ..whole.of_keys(keys.iter().copied())
+    };
+    builder.finish().with_inferred_processes(|_| true).recorded(recording)
+}
+
+/// The verdict on a copy of some commands, after the other excuses.
+fn verdict(case: &Case<'_, '_>, history: &History) -> Option<Verdict> {
+    let given = case.check.query;
+    let budget = Budget { steps: given.budget.steps.or(Some(AFTER_VIOLATION)), ..given.budget.clone() };
+    let query = Query { model: Some(case.check.entry.id), shrink: Shrink::Auto, budget, ..given.clone() };
+
+    let check = case.check.again(history, &query).ok()?;
+    Some(weigh(&check, case.property, check.settle(case.property), Admitted::AllButSkew, |outcome| outcome).verdict)
+}
