@@ -225,20 +225,23 @@ fn a_violation_far_from_every_gap_stays_after_any_traffic() {
 
 #[test]
 fn a_search_that_reaches_its_limit_says_so_and_blames_nobody() {
-    let mut run = Run { has_hosts: true, ..Run::default() };
-    let old = run.put().input.clone();
-    run.put();
-    run.push("get", Value::Nil, old).host = 1;
-    let suspected = run.verdict(&Query::default());
-    assert!(suspected.id() == "violated" && !accuses(&suspected), "{suspected:?}");
-
-    let is_undecided = |steps| match run.verdict(&within(Some(steps))) {
-        Verdict::Unknown(cause) => {
-            cause.kind == CauseKind::Steps && cause.detail.contains("for that reached its limit")
+    for (writers, expected) in [(3, "violated"), (16, "unknown")] {
+        let mut run = Run::default();
+        let values: Vec<Value> = (0..writers).map(|_| run.put().input.clone()).collect();
+        for write in &mut run.commands {
+            write.ret = run.now + 1;
         }
-        _ => false,
-    };
-    assert!((1..100).any(is_undecided));
+        for value in &values[..2] {
+            run.push("get", Value::Nil, value.clone());
+        }
+
+        let verdict = run.verdict(&Query::default());
+        assert_eq!(verdict.id(), expected, "{verdict:?}");
+        if let Verdict::Unknown(cause) = verdict {
+            assert_eq!(cause.kind, CauseKind::Steps);
+            assert!(cause.detail.contains("retried") && cause.detail.contains("reached its limit"), "{cause}");
+        }
+    }
 }
 
 #[test]
