@@ -122,7 +122,7 @@ impl Follower {
             spare -= usize::from(!is_kept);
             is_kept
         });
-        self.size = self.stream.size() + self.recent.values().map(|operation| operation.size).sum::<usize>();
+        self.size = self.stream.size() + self.recent.values().map(LiveOperation::size).sum::<usize>();
     }
 
     /// How many operations were too many to check, since the last call.

@@ -3,6 +3,7 @@
 //! Under a weaker level, any old write may explain a read. Dropped writes are therefore a known loss, but one whose values are
 //! known: once `put 1` is dropped, a violation that needs `get → 1` is unknown, and one among newer values stands.
 
+use super::memory::tree_size;
 use super::operation::LiveOperation;
 use super::segment::Segment;
 use crate::history::Value;
@@ -56,8 +57,8 @@ impl ForgottenValues {
         self.cuts.get(&FixedState::default().hash_one(value)).is_some_and(|first| *first <= cut)
     }
 
-    /// Bytes in memory, if the nodes of the tree are half full.
+    /// Bytes in memory.
     pub(super) fn size(&self) -> usize {
-        2 * self.cuts.len() * size_of::<(u64, i64)>()
+        tree_size::<(u64, i64)>(self.cuts.len())
     }
 }

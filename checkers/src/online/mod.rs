@@ -11,6 +11,7 @@
 
 mod follow;
 mod forgotten;
+mod memory;
 mod monitor;
 mod object;
 mod operation;

@@ -1,7 +1,8 @@
 //! The operations on one key: which can be judged, and which can be forgotten.
 
 use super::follow::Follower;
-use super::operation::{ADDING, LiveOperation, REMOVING, VALUE_FUNCTIONS, size};
+use super::memory::{allocation, heap_size, spare, trim};
+use super::operation::{ADDING, LiveOperation, REMOVING, VALUE_FUNCTIONS};
 use super::window::Window;
 use crate::history::commands::is_command;
 use crate::history::{History, HistoryBuilder, Status, Value, is_joint};
@@ -21,7 +22,7 @@ pub(super) struct Object {
     pub latest: Option<Duration>,
     /// When it is judged next, unless an operation arrives before.
     pub due: Option<Duration>,
-    /// Its bytes in memory when it was last judged.
+    /// Its bytes in memory when it was last measured, and those of the operations since.
     pub size: usize,
     /// Checks it while it is a value; `operations` then has only those that have just arrived.
     pub window: Window,
@@ -134,11 +135,26 @@ impl Object {
         if is_active && !self.operations.is_empty() { Some(now) } else { self.window.due(delay) }
     }
 
-    /// Bytes in memory.
-    pub(super) fn measure(&self, key: &Value) -> usize {
-        let operations: usize = self.operations.iter().map(|operation| operation.size).sum();
+    /// Frees spare capacity, and updates `size`.
+    pub(super) fn measure(&mut self, key: &Value) {
+        trim(&mut self.operations);
+        trim(&mut self.namespaces);
+        trim(&mut self.servers);
+        self.window.trim();
+
+        // The monitor's index and its agenda each have the key, in nodes that are half full.
+        let entries = 2 * (size_of::<(Value, Box<Self>)>() + size_of::<(Duration, Value)>() + heap_size(key));
+        let names =
+            self.namespaces.iter().chain(&self.servers).map(|name| size_of::<String>() + allocation(name.len()));
+        let names = names.sum::<usize>() + spare(&self.namespaces) + spare(&self.servers);
+        let operations = self.operations.iter().map(LiveOperation::size).sum::<usize>() + spare(&self.operations);
         let follower = self.follower.as_ref().map_or(0, |follower| follower.size);
-        size_of::<Self>() + size(key) + operations + follower + self.window.size()
+        self.size = allocation(size_of::<Self>()) + entries + names + operations + follower + self.window.size();
+    }
+
+    /// The latest time at which something that it knows of may take effect.
+    pub(super) fn horizon(&self) -> i64 {
+        self.operations.iter().map(LiveOperation::horizon).fold(self.window.horizon(), i64::max)
     }
 
     /// Forgets elements that were removed long ago.

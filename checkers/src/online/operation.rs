@@ -1,5 +1,6 @@
 //! An operation that has arrived.
 
+use super::memory::{allocation, heap_size};
 use crate::history::commands;
 use crate::history::{Complete, Completion, HistoryBuilder, OPEN, Status, Value};
 use crate::models::ModelEntry;
@@ -22,8 +23,6 @@ pub(super) struct LiveOperation {
     pub ret: i64,
     /// Its position in the histories that are checked.
     pub id: u64,
-    /// Bytes in memory.
-    pub size: usize,
     pub arrived: Duration,
     /// Whether it is a change that returned `false`, and was refused unless its model has such a result.
     pub is_refusal: bool,
@@ -35,16 +34,6 @@ pub(super) struct LiveOperation {
     pub is_suspected: bool,
 }
 
-/// The bytes of a value beyond its own size.
-pub(super) fn size(value: &Value) -> usize {
-    match value {
-        Value::Str(text) | Value::BigInt(text) => text.len(),
-        Value::List(items) => items.iter().map(|item| size_of::<Value>() + size(item)).sum(),
-        Value::Map(pairs) => pairs.iter().map(|(key, value)| 2 * size_of::<Value>() + size(key) + size(value)).sum(),
-        Value::Nil | Value::Bool(_) | Value::Int(_) | Value::Float(_) => 0,
-    }
-}
-
 /// The functions of objects that hold one value.
 pub(super) const VALUE_FUNCTIONS: [&str; 6] = ["read", "get", "write", "put", "cas", "delete"];
 /// The functions of objects that hold elements: those that add one, and those that remove one.
@@ -52,6 +41,12 @@ pub(super) const ADDING: [&str; 3] = ["enqueue", "push", "insert"];
 pub(super) const REMOVING: [&str; 3] = ["dequeue", "pop", "delete-min"];
 
 impl LiveOperation {
+    /// Bytes in memory.
+    pub(super) fn size(&self) -> usize {
+        let names = allocation(self.process.len()) + allocation(self.function.len());
+        size_of::<Self>() + names + heap_size(&self.input) + heap_size(&self.output) + heap_size(&self.fields)
+    }
+
     pub(super) fn has_returned(&self) -> bool {
         self.status == Status::Ok && self.ret < OPEN
     }
@@ -155,6 +150,11 @@ impl LiveOperation {
     /// Its return, or its call if it has none.
     pub(super) fn last_time(&self) -> i64 {
         if self.ret < OPEN { self.ret } else { self.call }
+    }
+
+    /// The latest time at which it may take effect. A change with an unknown outcome has none.
+    pub(super) fn horizon(&self) -> i64 {
+        if self.may_change() && !self.has_returned() { OPEN } else { self.last_time() }
     }
 
     /// The same operation with an unknown outcome.

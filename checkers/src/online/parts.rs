@@ -2,7 +2,7 @@
 //!
 //! If a history is right, so is that of the parts. The reverse does not hold, since the parts need not be atomic.
 
-use super::operation::{LiveOperation, size};
+use super::operation::LiveOperation;
 use crate::history::Value;
 use std::collections::BTreeMap;
 
@@ -13,7 +13,6 @@ pub(super) fn parts(whole: &LiveOperation) -> Option<BTreeMap<Value, LiveOperati
         function: function.to_owned(),
         input: input.clone(),
         output: output.clone(),
-        size: size_of::<LiveOperation>() + whole.process.len() + function.len() + size(input) + size(output),
         fields: Value::Nil,
         host: None,
         ..*whole

@@ -86,6 +86,9 @@ pub struct MonitorCounts {
     /// How often a limit made the monitor forget the state of a key.
     #[doc(hidden)]
     pub overflows: u64,
+    /// How often a result had no verdict, because the memory limit made the monitor forget its key.
+    #[doc(hidden)]
+    pub forgotten: u64,
     /// How often a key was cut although its operations overlapped, so that a violation across the cut may be missed.
     #[doc(hidden)]
     pub forced_cuts: u64,
@@ -108,6 +111,7 @@ impl MonitorCounts {
         self.undecided += later.undecided;
         self.skewed += later.skewed;
         self.overflows += later.overflows;
+        self.forgotten += later.forgotten;
         self.forced_cuts += later.forced_cuts;
     }
 }

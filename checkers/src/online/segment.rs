@@ -4,6 +4,7 @@
 //! real spans. After `put 1, put 2 (timed out), get → 1`, the next segment begins with the read, which resolves its start, and
 //! with `put 2`, which may still take effect.
 
+use super::memory::spare;
 use super::operation::LiveOperation;
 use crate::history::commands::{APPEND, CommandField, EXPIRE, INCREMENT, UNKNOWN_WRITE, deadline};
 use crate::history::{History, HistoryBuilder, OPEN, Status, Value};
@@ -36,8 +37,9 @@ impl Segment {
         self.carried.operations.iter().chain(&self.operations)
     }
 
+    /// Bytes in memory beyond its own size.
     pub(super) fn size(&self) -> usize {
-        size_of::<Self>() + self.all().map(|operation| operation.size).sum::<usize>()
+        spare(&self.carried.operations) + spare(&self.operations) + self.all().map(LiveOperation::size).sum::<usize>()
     }
 
     /// The value that it began with, if an observation has shown that.

@@ -17,6 +17,7 @@ impl<R: Reporter> Monitor<R> {
         if !std::mem::replace(&mut object.is_no_value, true) {
             // Its first operations were reads, which may have been taken for those of a register.
             let window = std::mem::take(&mut object.window);
+            self.counts.forgotten += u64::from(window.was_evicted());
             object.cleared = window.has_judged().then_some(now).or(object.cleared);
             object.operations.extend(window.into_waiting());
         }

@@ -20,8 +20,6 @@ pub(super) struct Flushes {
     kept: VecDeque<Arrived>,
     /// The number of the first one that is kept.
     first: usize,
-    /// The number of the first one that a new key gets.
-    first_for_new_keys: usize,
     /// The period of those that are no longer kept.
     dropped: Option<Loss>,
 }
@@ -36,11 +34,6 @@ struct Arrived {
 impl Flushes {
     fn end(&self) -> usize {
         self.first + self.kept.len()
-    }
-
-    /// A key that was forgotten may have been written since the last flush.
-    pub(super) fn hide_from_new_keys(&mut self) {
-        self.first_for_new_keys = self.end();
     }
 
     fn push(&mut self, arrived: Arrived) {
@@ -74,7 +67,6 @@ impl Arrived {
             call,
             ret,
             id,
-            size: size_of::<LiveOperation>() + process.len(),
             arrived: self.at,
             is_refusal: false,
             is_counted: true,
@@ -110,7 +102,7 @@ impl<R: Reporter> Monitor<R> {
         }
 
         let flushes = &mut self.flushes;
-        let next = object.next_flush.replace(flushes.end()).unwrap_or(flushes.first_for_new_keys);
+        let next = object.next_flush.replace(flushes.end()).unwrap_or(0);
         if let Some(dropped) = flushes.dropped.as_ref().filter(|_| next < flushes.first) {
             object.window.doubt(dropped.clone());
         }

@@ -94,14 +94,17 @@ impl<R: Reporter> Monitor<R> {
     pub fn miss(&mut self, now: Duration) {
         if now >= self.began {
             let model = self.model;
-            self.evict(now, |object| object.content(model) != Content::Value);
+            let others = self.objects.iter().filter(|(_, object)| object.content(model) != Content::Value);
+            for key in others.map(|(key, _)| key.clone()).collect::<Vec<_>>() {
+                self.remove(&key, now);
+            }
         }
         (self.began, self.known_from) = (now + self.delay, None);
         self.note_omission();
     }
 
     /// Notes that the operations which have not settled may be incomplete.
-    pub(super) fn note_omission(&mut self) {
+    fn note_omission(&mut self) {
         // A clock that is ahead may have moved the settled time beyond the batches that still wait.
         let from = self.arrivals.iter().map(|(_, latest)| *latest).fold(self.settled.unwrap_or(i64::MIN), i64::min);
         let until = self.arrivals.iter().map(|(_, latest)| *latest).fold(from, i64::max);

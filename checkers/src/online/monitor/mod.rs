@@ -1,12 +1,13 @@
 //! Decides when the operations on each key are judged, and takes violations back.
 
 mod collections;
+mod eviction;
 mod flushes;
 mod losses;
 mod servers;
 
 use super::object::{Content, Object};
-use super::operation::{ADDING, LiveOperation, REMOVING, size};
+use super::operation::{ADDING, LiveOperation, REMOVING};
 use super::parts::parts;
 use super::reporter::{MonitorCounts, MonitorEvent, Reporter};
 use super::window::Judging;
@@ -14,14 +15,13 @@ use crate::history::commands::{PLAUSIBLE_SKEW_NANOS, UNKNOWN_WRITE};
 use crate::history::{History, Loss, OPEN, Status, Value, is_joint};
 use crate::models::{self, Call, ModelEntry, Options};
 use crate::properties::{self, TimeUse};
+use eviction::EvictedKeys;
 use flushes::Flushes;
 use servers::Servers;
 use std::collections::{BTreeMap, BTreeSet, VecDeque};
 use std::sync::Arc;
 use std::time::Duration;
 
-/// Bytes of the operations of all objects.
-const ALL: usize = 256 << 20;
 /// Violations that can be taken back.
 const MAX_RETRACTIONS: usize = 1000;
 /// The only property that can be checked for every model from the middle of a history on.
@@ -42,6 +42,8 @@ pub struct Monitor<R: Reporter> {
     agenda: BTreeSet<(Duration, Value)>,
     /// Bytes of all objects.
     size: usize,
+    memory_limit: usize,
+    evicted: EvictedKeys,
     /// For each batch that has not settled: its arrival, and the latest time in it.
     arrivals: VecDeque<(Duration, i64)>,
     /// The latest time in the batches that have settled.
@@ -65,7 +67,6 @@ pub struct Monitor<R: Reporter> {
     omitting_until: Duration,
     /// Whether it has seen each key from the start of the recording.
     has_seen_start: bool,
-    has_evicted_keys: bool,
     /// When all operations began to be seen.
     began: Duration,
     /// All operations that returned at this time or later are known.
@@ -97,6 +98,8 @@ impl<R: Reporter> Monitor<R> {
             objects: BTreeMap::new(),
             agenda: BTreeSet::new(),
             size: 0,
+            memory_limit: eviction::DEFAULT_LIMIT_BYTES,
+            evicted: EvictedKeys::default(),
             arrivals: VecDeque::new(),
             settled: None,
             final_time: None,
@@ -109,7 +112,6 @@ impl<R: Reporter> Monitor<R> {
             has_private_values: false,
             omitting_until: Duration::ZERO,
             has_seen_start: true,
-            has_evicted_keys: false,
             began: Duration::ZERO,
             known_from: None,
             may_refuse: true,
@@ -124,6 +126,8 @@ impl<R: Reporter> Monitor<R> {
     pub fn add(&mut self, history: &History, id: impl Fn(u64) -> u64, now: Duration) {
         self.may_refuse &= models::may_refuse(&self.options, history);
         self.note_arrival(history, now);
+        // Many batches may arrive between two judgments.
+        self.limit(now);
         if now < self.began {
             self.counts.received += (history.len() + history.failed()) as u64;
             self.counts.unchecked += (history.len() + history.failed()) as u64;
@@ -151,6 +155,7 @@ impl<R: Reporter> Monitor<R> {
 
         let model = self.model;
         self.objects.retain(|_, object| object.content(model) == Content::Value);
+        self.size = self.objects.values().map(|object| object.size).sum();
         let operations = self.objects.values().flat_map(|object| &object.operations);
         let unjudged = operations.filter(|operation| !operation.is_counted).count() as u64;
         self.counts = MonitorCounts { received: unjudged, accepted: unjudged, ..MonitorCounts::default() };
@@ -176,7 +181,6 @@ impl<R: Reporter> Monitor<R> {
             let operation = history.operation(index as u32);
             let (call, ret) = history.time_ns(index).unwrap_or((operation.call, operation.ret));
             let (process, function) = (history.process(index), history.function(index));
-            let texts = process.len() + function.len() + size(&operation.input) + size(&operation.output);
             let is_false = operation.status == Status::Ok && operation.output == Value::Bool(false);
             let is_store = || matches!(function, "write" | "put") || ADDING.contains(&function);
             // The check of one key would take it for a refusal, because it does not see the booleans of the others.
@@ -195,7 +199,6 @@ impl<R: Reporter> Monitor<R> {
                 call,
                 ret,
                 id: history.position(index).map_or(0, id),
-                size: size_of::<LiveOperation>() + texts,
                 arrived: now,
                 is_refusal: is_false && self.may_refuse && models::all().iter().any(|model| model.can_refuse(function)),
                 // The caller counts the commands that can't be checked.
@@ -261,6 +264,8 @@ impl<R: Reporter> Monitor<R> {
         if !is_forgotten {
             object.is_changed = true;
             self.counts.accepted += count;
+            object.size += operation.size();
+            self.size += operation.size();
             object.operations.push(operation);
             return;
         }
@@ -274,7 +279,12 @@ impl<R: Reporter> Monitor<R> {
 
     /// The object of a key, which will be judged at the next opportunity.
     fn touch(&mut self, key: &Value, now: Duration) -> &mut Object {
-        let object = self.objects.entry(key.clone()).or_default();
+        let object = self.objects.entry(key.clone()).or_insert_with(|| {
+            let mut object = self.evicted.new_object(key, now);
+            object.measure(key);
+            self.size += object.size;
+            Box::new(object)
+        });
         object.latest = Some(now);
         if object.due.is_none_or(|due| due > now) {
             object.due.replace(now).map(|due| self.agenda.remove(&(due, key.clone())));
@@ -329,7 +339,7 @@ impl<R: Reporter> Monitor<R> {
             self.events.extend(event);
 
             self.size -= object.size;
-            object.size = object.measure(&key);
+            object.measure(&key);
             self.size += object.size;
             object.due = object.next_due(now, self.delay);
             self.agenda.extend(object.due.map(|due| (due, key)));
@@ -396,9 +406,9 @@ impl<R: Reporter> Monitor<R> {
             final_time: self.final_time,
             is_strict,
             skew: if self.hosts.len() > 1 && object.window.is_in_cache() { PLAUSIBLE_SKEW_NANOS } else { 0 },
-            is_start_stated: is_stated && self.has_seen_start,
+            is_start_stated: is_stated && self.has_seen_start && !object.window.was_evicted(),
             uses_real_time,
-            may_lack_first_writes: self.losses.is_none() || self.has_evicted_keys && !is_strict,
+            may_lack_first_writes: self.losses.is_none(),
             losses: losses.map(Vec::as_slice).collect(),
             has_private_values: self.has_private_values,
             counts: &mut self.counts,
@@ -463,48 +473,5 @@ impl<R: Reporter> Monitor<R> {
             from <= *end && keys.is_none_or(|keys| keys.contains(key)) && is_affected(key)
         });
         self.events.extend(doubted.map(|(_, (.., report))| MonitorEvent::Report(report)));
-    }
-
-    /// Bounds the memory: first by giving up the revision of verdicts, then by forgetting the half of the objects that was not used
-    /// for the longest time. An object that is used again has an unknown state, which the checker allows for.
-    fn limit(&mut self, now: Duration) {
-        if self.size <= ALL {
-            return;
-        }
-        let is_strict = self.is_strict();
-        for (key, object) in &mut self.objects {
-            object.window.forget(now, is_strict);
-            object.size = object.measure(key);
-        }
-        self.size = self.objects.values().map(|object| object.size).sum();
-        if self.size <= ALL / 2 {
-            return;
-        }
-
-        let mut used: Vec<Option<Duration>> = self.objects.values().map(|object| object.latest).collect();
-        used.sort_unstable();
-        let middle = used[used.len() / 2];
-        self.counts.overflows += self.evict(now, |object| object.latest <= middle);
-        self.has_seen_start = false;
-        self.has_evicted_keys = true;
-        self.flushes.hide_from_new_keys();
-
-        // What arrives soon may belong to what was forgotten.
-        (self.began, self.known_from) = (now, None);
-        if middle.is_some_and(|middle| now < middle + self.delay) {
-            self.note_omission();
-        }
-    }
-
-    /// Forgets some objects, and returns their number.
-    fn evict(&mut self, now: Duration, is_evicted: impl Fn(&Object) -> bool) -> u64 {
-        let mut count = 0;
-        for (key, mut object) in self.objects.extract_if(.., |_, object| is_evicted(object)) {
-            object.due.map(|due| self.agenda.remove(&(due, key)));
-            self.size -= object.size;
-            self.counts.unchecked += object.start_over(now);
-            count += 1;
-        }
-        count
     }
 }

@@ -11,6 +11,7 @@
 mod judgment;
 
 use super::forgotten::ForgottenValues;
+use super::memory::{allocation, spare, tree_size, trim};
 use super::operation::LiveOperation;
 use super::reporter::{MonitorCounts, MonitorEvent, Reporter};
 use super::segment::{Carried, Segment};
@@ -97,6 +98,10 @@ pub(super) struct Window {
     /// Whether a read or write has resolved the start.
     has_state: bool,
     has_appends: bool,
+    /// If the key was evicted: the latest time at which its earlier operations may take effect.
+    evicted_until: Option<i64>,
+    /// The first return of an operation that has determined the value since then.
+    redetermined_at: Option<i64>,
 }
 
 impl Window {
@@ -146,6 +151,27 @@ impl Window {
         period.append_to(&mut self.doubts);
     }
 
+    /// Notes that the operations on the key up to a time were evicted.
+    pub(super) fn lack_past(&mut self, until: i64) {
+        self.evicted_until = Some(until);
+        self.doubt(Loss {
+            from: i64::MIN,
+            until,
+            reason: "the live check has forgotten a key at its memory limit".into(),
+        });
+    }
+
+    pub(super) fn was_evicted(&self) -> bool {
+        self.evicted_until.is_some()
+    }
+
+    /// The latest time at which something that it knows of may take effect.
+    pub(super) fn horizon(&self) -> i64 {
+        let operations = self.open.all().chain(&self.waiting).map(LiveOperation::horizon);
+        let doubts = self.doubts.iter().map(|doubt| doubt.until);
+        operations.chain(doubts).chain(self.settled).max().unwrap_or(i64::MIN)
+    }
+
     pub(super) fn has_judged_past(&self, time: i64) -> bool {
         Some(time) <= self.settled
     }
@@ -182,10 +208,28 @@ impl Window {
         self.closed.front().map_or(&self.open, |closed| &closed.segment)
     }
 
+    /// Bytes in memory beyond its own size.
     pub(super) fn size(&self) -> usize {
-        let closed: usize = self.closed.iter().map(|closed| closed.size).sum();
-        let waiting: usize = self.waiting.iter().map(|operation| operation.size).sum();
-        closed + self.open.size() + waiting + size_of_val(&self.doubts[..]) + self.forgotten_values.size()
+        let closed = allocation(self.closed.capacity() * size_of::<Closed>())
+            + self.closed.iter().map(|closed| closed.size).sum::<usize>();
+        let waiting = spare(&self.waiting) + self.waiting.iter().map(LiveOperation::size).sum::<usize>();
+        let reasons: usize = self.doubts.iter().map(|doubt| allocation(doubt.reason.len())).sum();
+        let doubts = allocation(self.doubts.capacity() * size_of::<Loss>()) + reasons;
+        let delivered = tree_size::<(i64, u64)>(self.delivered.len());
+        closed + self.open.size() + waiting + doubts + delivered + self.forgotten_values.size()
+    }
+
+    /// Frees spare capacity, because most keys stay idle.
+    pub(super) fn trim(&mut self) {
+        trim(&mut self.waiting);
+        trim(&mut self.open.operations);
+        if 2 * self.closed.len() <= self.closed.capacity() {
+            self.closed.shrink_to_fit();
+        }
+        if self.delivered.is_empty() {
+            // An emptied tree keeps its root.
+            self.delivered.clear();
+        }
     }
 
     /// When there is something to do, unless an operation arrives before.
@@ -352,6 +396,14 @@ impl Window {
             determining.min_by_key(|(_, operation)| operation.ret).map(|(at, _)| at).filter(|_| !self.has_state);
         self.has_state |= first.is_some();
 
+        if let Some(until) = self.evicted_until {
+            let later = self.open.operations.iter().filter(|it| it.call > until && it.determines());
+            self.redetermined_at = later.map(|operation| operation.ret).chain(self.redetermined_at).min();
+        }
+        let needs_evicted = |operation: &LiveOperation| {
+            self.evicted_until.is_some() && self.redetermined_at.is_none_or(|time| operation.call <= time)
+        };
+
         let counts = &mut *judging.counts;
         for (at, operation) in self.open.operations.iter_mut().enumerate() {
             let count = operation.count();
@@ -360,8 +412,14 @@ impl Window {
                 continue;
             }
 
-            counts.checked += count;
             let observes = operation.found().is_some() || self.is_in_cache && operation.shows_state();
+            if observes && needs_evicted(operation) {
+                counts.unchecked += count;
+                counts.forgotten += count;
+                continue;
+            }
+
+            counts.checked += count;
             if first == Some(at) && observes && !judging.is_start_stated {
                 counts.first_reads += count;
             } else if operation.is_read() || operation.shows_state() {
@@ -516,15 +574,6 @@ impl Window {
         self.delivered = self.delivered.split_off(&(cut, 0));
         let last_put = self.oldest().carried.last_put;
         self.doubts.retain(|doubt| !is_strict || Some(doubt.until) >= last_put);
-
-        // Most keys stay idle from here on.
-        if self.closed.is_empty() && self.waiting.is_empty() {
-            self.closed.shrink_to_fit();
-            self.waiting.shrink_to_fit();
-            if self.delivered.is_empty() {
-                self.delivered.clear();
-            }
-        }
     }
 }
 

@@ -36,7 +36,7 @@ const WARNING_PERIOD: Duration = Duration::from_secs(60);
 
 /// One check of the operations in spans.
 pub(super) struct Consistency {
-    monitor: Monitor<Reports>,
+    pub(super) monitor: Monitor<Reports>,
     options: CheckOptions,
     /// Whether each operation is checked for the promise that it declares.
     follows_promises: bool,

@@ -164,6 +164,7 @@ struct Watch {
     corrections: u64,
     /// Whether the run stands for one that is too long for the final check.
     is_long: bool,
+    memory_limit: Option<usize>,
     summary: CheckSummary,
 }
 
@@ -171,7 +172,9 @@ impl Watch {
     fn note(&mut self, report: &Report) {
         if let Some(error) = report.errors.first() {
             return assert!(
-                ["`EVALSHA`", "`exec`", "forgotten old writes"].iter().any(|it| error.message.contains(it)),
+                ["`EVALSHA`", "`exec`", "forgotten old writes", "forgotten a key"]
+                    .iter()
+                    .any(|it| error.message.contains(it)),
                 "{error:?}"
             );
         }
@@ -190,6 +193,9 @@ impl Watch {
         live.began_at = (EPOCH_NANOS + from * 1_000_000 + 1) as i64;
         if self.is_long {
             live.omit_final_check(Undecided::TooManySpans);
+        }
+        if let Some(bytes) = self.memory_limit {
+            live.monitor.set_memory_limit(bytes);
         }
         if from > 0 {
             let judged_until = self.summary.settled_until.unwrap_or(i64::MAX);
@@ -462,4 +468,77 @@ fn a_lock_that_is_held_twice_is_found_across_segments() {
         watch.run("linearizable", &Vec::from_iter(calls), 0, 14 * DELAY);
         assert_eq!(watch.violated().len(), usize::from(is_violated), "{lifetime} {has_release}");
     }
+}
+
+/// Watches some calls, then more short-lived keys than fit into the memory, and then further calls.
+fn across_an_eviction(before: &[Call], after: &[(&str, Option<&str>)]) -> Watch {
+    const SESSIONS: u64 = 200;
+    let mut calls = before.to_vec();
+    let mut add = |command: &str, output: Option<&str>, time: u64| {
+        let call = Call::serial(calls.len() as u64 + 1, command, output);
+        calls.push(Call { start: time, end: time, arrival: time, ..call });
+    };
+
+    for session in 0..SESSIONS {
+        let time = 3 * DELAY + 100 * session;
+        add(&format!("SET session:{session} 1 EX 60"), None, time);
+        add(&format!("GET session:{session}"), Some("1"), time + 5);
+    }
+    let resumed = 4 * DELAY + 100 * SESSIONS;
+    for (step, (command, output)) in (0..).zip(after) {
+        add(command, *output, resumed + 10 * step);
+    }
+
+    let mut watch = Watch { is_long: true, memory_limit: Some(200 << 10), ..Watch::default() };
+    watch.run("linearizable", &calls, 0, resumed + 12 * DELAY);
+    assert!(watch.summary.counts.overflows > SESSIONS / 2, "{:?}", watch.summary.counts);
+    watch
+}
+
+#[test]
+fn what_the_memory_limit_forgot_is_neither_a_pass_nor_a_violation() {
+    let written = [Call::serial(1, "SET k 1", None), Call::serial(2, "SET k 2", None)];
+    let timed_out = [Call { has_timed_out: true, ..Call::serial(1, "SET k 1", None) }];
+    let (overwrite, old_read) = (("SET k 3", None), ("GET k", Some("1")));
+
+    for (before, after, expected) in [
+        // Keys that never return, or that are written before they are read, need no past.
+        (&written[..], &[][..], Answer::Holds),
+        (&written, &[overwrite, ("GET k", Some("3"))], Answer::Holds),
+        (&written, &[("GET new", Some("1"))], Answer::Holds),
+        // Only the forgotten writes could refute this read, or explain that one.
+        (&written, &[old_read], Answer::Unknown),
+        (&timed_out, &[overwrite, old_read], Answer::Unknown),
+        // These violations need nothing that was forgotten.
+        (&written, &[overwrite, ("SET k 4", None), ("GET k", Some("3"))], Answer::Violated),
+        (&timed_out, &[("SET j 1", None), ("GET j", Some("null"))], Answer::Violated),
+    ] {
+        let ruling = ruling(&across_an_eviction(before, after).summary);
+        assert_eq!(ruling.answer(), Some(expected), "{before:?}, {after:?}: {:?}", ruling.ground());
+    }
+}
+
+#[test]
+fn a_correct_cache_is_never_violated_under_any_memory_limit() {
+    let mut overflows = 0;
+    for seed in seeds(24) {
+        let traffic = Traffic {
+            calls: 200,
+            keys: 16,
+            pause: [40, 300][seed as usize % 2],
+            latency: 100,
+            wrong_reads: 0,
+            has_late_batches: false,
+            has_other_commands: seed % 3 == 0,
+            has_transactions: false,
+            split_by: None,
+        };
+        let calls = calls(traffic, &mut Random::new(seed));
+
+        let mut watch = Watch { is_long: true, memory_limit: Some((8 << 10) << (seed / 2 % 4)), ..Watch::default() };
+        watch.run("linearizable", &calls, 0, calls.last().unwrap().arrival + 2 * DELAY);
+        assert!(watch.standing.is_empty(), "seed {seed}: {:?}", watch.standing);
+        overflows += watch.summary.counts.overflows;
+    }
+    assert!(overflows > 100, "only {overflows} keys were forgotten");
 }

@@ -66,6 +66,7 @@ impl CheckSummary {
         self.settled_until = None;
         self.counts.undecided = 0;
         self.counts.skewed = 0;
+        self.counts.forgotten = 0;
     }
 
     /// Notes that the final check has decided all spans together, with none from an earlier run left out.
@@ -147,6 +148,9 @@ impl CheckSummary {
         }
         if counts.undecided > 0 {
             coverage.note("some keys have no verdict", OmissionEffect::Unknown);
+        }
+        if counts.forgotten > 0 {
+            coverage.note("some results depend on keys that were forgotten", OmissionEffect::Unknown);
         }
         if self.has_unusable_spans {
             coverage.note("some spans are not understood", OmissionEffect::Unknown);
