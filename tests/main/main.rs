@@ -47,6 +47,7 @@ mod losing;
 mod lost_updates;
 mod markdown;
 mod mixes;
+mod onsets;
 mod outlines;
 mod overlapping_faults;
 mod page;

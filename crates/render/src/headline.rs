@@ -38,7 +38,7 @@ fn totals_with(report: &Report, findings: Option<String>) -> Option<String> {
     if report.judged().any(|answer| answer != Answer::Holds) {
         parts.swap(0, 1);
     }
-    let parts = parts.into_iter().flatten().collect::<Vec<_>>().join("; ");
+    let parts = parts.into_iter().flatten().chain(super::onsets::summaries(report)).collect::<Vec<_>>().join("; ");
     Some(parts).filter(|parts| !parts.is_empty())
 }
 

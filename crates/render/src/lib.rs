@@ -24,6 +24,7 @@ mod markdown;
 mod markup;
 mod ndjson;
 mod numbers;
+mod onsets;
 mod opening;
 mod pairs;
 mod printable;
@@ -44,6 +45,7 @@ pub use {
     headline::findings as findings_in_words,
     html::{live, search},
     numbers::{counted, moment},
+    onsets::{CommonOnset, Onset, announced_summaries},
     text::live::{news, news_as_json},
     text::ruling::last_line,
 };

@@ -102,3 +102,31 @@ fn the_page_shows_what_arrives() {
     assert_eq!(get("/", "host: attacker.example\r\n").0, 403);
     collector.stop();
 }
+
+#[test]
+fn keys_that_fail_together_get_one_summary_after_their_violations() {
+    // 14:28:05 UTC.
+    const FAILOVER: u64 = 1_799_072_885_000_000_000;
+    let mut command = causet("collect --property linearizable --model register --max-delay 500ms");
+    command.stdout(Stdio::piped());
+    let mut collector = Collector::run(command);
+    let mut lines = BufReader::new(collector.process.stdout.take().unwrap()).lines().map(Result::unwrap);
+
+    let mut all = TracesData::default();
+    for key in 0..4 {
+        let at = |function, value, time: u64| (function, value, time, time + 1_001);
+        let steps = [at("write", 1, FAILOVER - 9_000), at("write", 2, FAILOVER - 5_000), at("read", 1, FAILOVER + key)];
+        let mut data = TracesData::decode(&operations(1 + 3 * key, &steps)[..]).unwrap();
+        for span in &mut data.resource_spans[0].scope_spans[0].spans {
+            span.attributes[1].value = Some(AnyValue { value: Some(any_value::Value::StringValue(format!("k{key}"))) });
+        }
+        all.resource_spans.extend(data.resource_spans);
+    }
+    assert!(collector.send(&all.encode_to_vec()));
+
+    until("all keys are reported", || collector.metric("causet_violations_total") == 4);
+    assert!(lines.by_ref().take(4).all(|line| line.starts_with("violated")));
+    assert_eq!(lines.next().unwrap(), "summary    4 keys had stale reads at 14:28:05 UTC");
+    collector.stop();
+    assert_eq!(lines.next(), None);
+}

@@ -10,6 +10,7 @@ mod consistency;
 #[cfg(test)]
 mod equality;
 mod final_check;
+mod onsets;
 mod reports;
 mod summary;
 #[cfg(test)]
@@ -28,6 +29,7 @@ use causet_report::outcome::Report;
 use causet_traces::store::{SpanLog, SpanStore};
 use consistency::Consistency;
 use final_check::Undecided;
+use onsets::Onsets;
 use std::sync::atomic::{AtomicBool, AtomicU64, AtomicUsize, Ordering};
 use std::sync::mpsc::{Receiver, RecvTimeoutError, Sender, channel};
 use std::sync::{Arc, Mutex, PoisonError};
@@ -220,25 +222,36 @@ fn start_check(
     let summary = Arc::<Mutex<CheckSummary>>::default();
     let (publish, context, result) = (Arc::clone(publish), context.clone(), Arc::clone(&summary));
 
+    let mut onsets = Onsets::new(delay);
     let worker = Worker::start(CHECK_PERIOD, 0, move |task, now| match task {
         Task::Add(spans) => operations.add(&spans, now),
         Task::AddLogs(_) => {}
         Task::Miss => operations.miss(now),
         Task::Resume(tail, judged_until) => operations.resume(&tail, judged_until),
         Task::TimeOut(reply) => {
-            operations.judge(now).iter().for_each(|report| publish(report));
+            for report in operations.judge(now) {
+                onsets.add(&report, now);
+                publish(&report);
+            }
             let _ = reply.send(operations.time_out(now));
         }
         Task::Judge | Task::End => {
-            operations.judge(now).iter().for_each(|report| publish(report));
+            let mut announce = |report: &Report| {
+                onsets.add(report, now);
+                publish(report);
+            };
+            operations.judge(now).iter().for_each(&mut announce);
             if let Some(warning) = early_warning.take_if(|_| operations.has_early_operations()) {
                 context.warn(&warning);
             }
             operations.overflow_warning(now).iter().for_each(|warning| context.warn(warning));
             if matches!(task, Task::End) {
-                let summary = operations.finish(now, |report| publish(report));
+                let summary = operations.finish(now, announce);
                 summary.warning().iter().for_each(|warning| context.warn(warning));
                 *result.lock().unwrap_or_else(PoisonError::into_inner) = summary;
+            }
+            if let Some(report) = onsets.take_due(now, matches!(task, Task::End)) {
+                publish(&report);
             }
         }
     });

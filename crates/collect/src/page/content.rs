@@ -7,20 +7,25 @@ use causet_render::{counted, findings_in_words, live, moment};
 use causet_report::outcome::Glance;
 use causet_report::outcome::{Answer, CheckResult, Exhibits};
 use causet_traces::private::Privacy;
-use std::collections::BTreeSet;
+use std::collections::{BTreeSet, VecDeque};
 use std::sync::{Arc, Weak};
 
 /// The page is sent again whenever traces arrive, so it has fewer of them than a file.
 const TRACES: Choice = Choice { traces: 200, bytes: 2 << 20, latest: true };
 
-/// The latest violations, and corrections of earlier ones, and when they were found.
-pub(super) type Results = Vec<(u64, CheckResult)>;
+#[derive(Clone, Default, PartialEq)]
+pub(super) struct LatestViolations {
+    /// The latest violations and corrections, the newest first, and when they were found.
+    pub violations: VecDeque<(u64, CheckResult)>,
+    /// The latest summary of violations that began together.
+    pub summary: Option<String>,
+}
 
 /// The content that was drawn last, and what it was drawn from. All viewers share it.
 #[derive(Default)]
 pub(super) struct Drawn {
     data: Weak<causet_pipeline::Data>,
-    results: Results,
+    results: LatestViolations,
     content: Option<Arc<str>>,
 }
 
@@ -28,7 +33,7 @@ impl Drawn {
     pub(super) fn content(
         &mut self,
         snapshot: Snapshot,
-        results: Results,
+        results: LatestViolations,
         endpoint: &str,
         privacy: &Privacy,
     ) -> Arc<str> {
@@ -45,7 +50,7 @@ impl Drawn {
 
 fn draw(
     Snapshot { data, mut report, one_in }: Snapshot,
-    results: &Results,
+    LatestViolations { violations: results, summary }: &LatestViolations,
     endpoint: &str,
     privacy: &Privacy,
 ) -> String {
@@ -58,6 +63,9 @@ fn draw(
     // The verdict of a report is about one run; the headline says what is wrong now.
     let violations = results.iter().filter(|(_, result)| result.answer == Answer::Violated).count() as u64;
     let mut headline = Vec::from_iter((violations > 0).then(|| counted(violations, "violation")));
+    if violations > 0 {
+        headline.extend(summary.clone());
+    }
     if violations == 0 || !report.analysis.findings.is_empty() {
         headline.extend(findings_in_words(&report));
     }

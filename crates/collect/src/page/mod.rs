@@ -17,7 +17,7 @@ use super::storage::segments::{Readiness, Segments};
 use causet_pipeline::{Context, Inputs};
 use causet_platform::net::hosts::Hosts;
 use causet_render::live::{self, SECONDS};
-use causet_report::outcome::{CheckResult, Report};
+use causet_report::outcome::Report;
 use content::Drawn;
 use http_body_util::BodyExt;
 use http_body_util::channel::Channel;
@@ -69,14 +69,18 @@ fn lock<T>(mutex: &Mutex<T>) -> MutexGuard<'_, T> {
     mutex.lock().unwrap_or_else(PoisonError::into_inner)
 }
 
-/// The latest violations, the newest first, and when they were found.
+/// What the checks have announced.
 #[derive(Default)]
-pub(super) struct Violations(Mutex<VecDeque<(u64, CheckResult)>>);
+pub(super) struct Violations(Mutex<content::LatestViolations>);
 
 impl Violations {
     /// Keeps the violations and corrections of a report.
     pub(super) fn keep(&self, report: &Report) {
-        let mut violations = lock(&self.0);
+        let content::LatestViolations { violations, summary } = &mut *lock(&self.0);
+        if let Some(latest) = causet_render::announced_summaries(report).last() {
+            *summary = Some(latest.to_owned());
+        }
+
         let now = u64::try_from(Timestamp::now().as_nanosecond()).unwrap_or_default();
         for result in &report.results {
             violations.retain(|(_, known)| known.property != result.property || known.input != result.input);
@@ -200,7 +204,7 @@ impl Page {
     /// Everything else on the page.
     fn content(&self) -> Arc<str> {
         let snapshot = lock(&self.latest).clone();
-        let results = lock(&self.violations.0).iter().cloned().collect();
+        let results = lock(&self.violations.0).clone();
         let endpoint = self.endpoint.get().map_or("", String::as_str);
         lock(&self.drawn).content(snapshot, results, endpoint, self.context.privacy())
     }

@@ -28,7 +28,8 @@ fn render(report: &Report, _: &Look) -> String {
         }
     }
     let covered = coverage(report).map(|text| format!("covered: {text}"));
-    for notice in covered.into_iter().chain(warnings(report)).take(ANNOTATIONS) {
+    for notice in crate::onsets::summaries(report).into_iter().chain(covered).chain(warnings(report)).take(ANNOTATIONS)
+    {
         put!(out, "::notice title=causet::{}", data(&notice));
     }
     out

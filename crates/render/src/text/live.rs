@@ -1,9 +1,9 @@
 //! What is new while traces arrive, in lines: `causet collect` prints them.
 
 use crate::outcome::{CheckResult, Report, SpanRef};
-use crate::{ndjson, tame};
+use crate::{ndjson, onsets, tame};
 
-/// A line for each error, violation, correction, finding and suspect.
+/// A line for each error, violation, correction, summary of violations, finding and suspect.
 #[doc(hidden)]
 pub fn news(report: &Report) -> String {
     let errors = report.errors.iter().map(|error| format!("error      {}", error.message));
@@ -15,7 +15,8 @@ pub fn news(report: &Report) -> String {
     });
     let causes = report.analysis.causes_beyond_faults();
     let causes = causes.map(|cause| format!("root cause {}: {}", cause.service, cause.reason));
-    lines(errors.chain(report.results.iter().map(result)).chain(findings).chain(causes))
+    let summaries = onsets::announced_summaries(report).map(|summary| format!("summary    {summary}"));
+    lines(errors.chain(report.results.iter().map(result)).chain(summaries).chain(findings).chain(causes))
 }
 
 /// The same as JSON objects: `error` and `root-cause`, and the others as in `ndjson`.

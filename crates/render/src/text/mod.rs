@@ -346,6 +346,9 @@ fn totals(out: &mut String, report: &Report, look: &Look, told: usize) {
             .collect();
         put!(out, "{HEAD}{}{HEAD:#}: {}", counted(results().count() as u64, "result"), parts.join(", "));
     }
+    for summary in crate::onsets::summaries(report) {
+        put!(out, "{BAD}{summary}{BAD:#}");
+    }
 }
 
 fn explain(out: &mut String, report: &Report, result: &CheckResult, look: &Look) {
