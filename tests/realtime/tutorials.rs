@@ -241,7 +241,7 @@ fn from_servers_to_their_fault_and_a_gate() {
 
 #[test]
 #[ignore = "slow"]
-fn from_a_warm_cache_to_a_lagging_replica() {
+fn from_a_failover_to_its_lost_writes() {
     if std::env::var_os("CAUSET_PYPI").is_none() {
         return crate::public_data::skipped("a tutorial that installs packages: CAUSET_PYPI=1 runs it");
     }
