@@ -113,6 +113,21 @@ pub struct OptionDoc {
 pub struct Options<'a>(pub &'a [(String, Value)]);
 
 impl Options<'_> {
+    #[doc(hidden)]
+    pub const SILENCE: OptionDoc = OptionDoc {
+        name: "silence",
+        summary: "for how many seconds after its last span a Redis client that recorded no end may still write",
+        default: "600",
+        guess: None,
+    };
+
+    /// The option [`Self::SILENCE`]; `None` if it is malformed.
+    #[doc(hidden)]
+    pub fn silence(&self) -> Option<std::time::Duration> {
+        let seconds = self.get(Self::SILENCE.name).map_or_else(|| Self::SILENCE.default.parse().ok(), Value::as_int)?;
+        u64::try_from(seconds).ok().map(std::time::Duration::from_secs)
+    }
+
     /// The option's value, if given.
     pub fn get(&self, name: &str) -> Option<&Value> {
         self.0.iter().rev().find(|(given, _)| given == name).map(|(_, value)| value)

@@ -10,7 +10,7 @@ use super::redis::{EVICTS, RETRIES};
 use super::results::{DELETES, RESULTS, with_results};
 use super::several_keys;
 use super::values::{appended, bad_input, cas, saw, unknown_function};
-use super::{Access, Call, Example, FunctionDoc, Model, ModelEntry, OptionDoc, Unsupported};
+use super::{Access, Call, Example, FunctionDoc, Model, ModelEntry, OptionDoc, Options, Unsupported};
 use crate::history::Value;
 use foldhash::fast::FixedState;
 use hashbrown::HashMap;
@@ -106,6 +106,7 @@ pub(super) static ENTRY: ModelEntry = ModelEntry {
         },
         RESULTS,
         DELETES,
+        Options::SILENCE,
         several_keys::CONTENTS,
         EVICTS,
         RETRIES,
@@ -113,6 +114,7 @@ pub(super) static ENTRY: ModelEntry = ModelEntry {
     per_key: true,
     family: "kv",
     build: |options| {
+        options.silence().ok_or((Options::SILENCE.name, "a whole number of seconds"))?;
         if options.get(EVICTS.name).is_some_and(|value| value.as_bool().is_none()) {
             return Err((EVICTS.name, "true or false"));
         }

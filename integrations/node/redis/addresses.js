@@ -8,6 +8,8 @@
 
 /** The port that stands beside the name of a Sentinel service. */
 const SERVICE_PORT = 6379;
+/** The lists of two clients only need to overlap. */
+const MAX_LISTED_NODES = 8;
 
 /**
  * @param {Span} span
@@ -30,9 +32,9 @@ function recordAddress(span, { host = "localhost", port = SERVICE_PORT }) {
  * @param {Address} one
  * @param {Address} other
  */
-function lesser(one, other) {
-  const isLess = one.host === other.host ? Number(one.port) < Number(other.port) : String(one.host) < String(other.host);
-  return isLess ? one : other;
+function compareAddresses(one, other) {
+  if (one.host === other.host) return Number(one.port) - Number(other.port);
+  return String(one.host) < String(other.host) ? -1 : 1;
 }
 
 /**
@@ -45,6 +47,8 @@ class Clusters {
   #all = new Set();
   /** @type {WeakSet<Cluster>} */
   #known = new WeakSet();
+  /** @type {WeakMap<Cluster, Address>} The least address when it was first used. */
+  #names = new WeakMap();
 
   /** @param {(cluster: Cluster) => Node[]} nodesOf */
   constructor(nodesOf) {
@@ -66,7 +70,8 @@ class Clusters {
   }
 
   /**
-   * If a command goes to a cluster, records the least address of its nodes.
+   * If a command goes to a cluster, records its name and some nodes, by which `crates/traces/src/extract/clusters.rs` joins
+   * the names that different clients give it.
    *
    * @param {Span} span
    * @param {unknown} name The command.
@@ -79,8 +84,13 @@ class Clusters {
 
       const nodes = cluster ? this.nodesOf(cluster) : [];
       const isOwn = Reflect.get(cluster ?? {}, "_options") === options || nodes.some((node) => node.options === options);
-      if (nodes.length === 0 || !isOwn) continue;
-      recordAddress(span, /** @type {Address[]} */ (nodes).reduce(lesser));
+      if (!cluster || nodes.length === 0 || !isOwn) continue;
+
+      const listed = [...nodes].sort(compareAddresses).slice(0, MAX_LISTED_NODES);
+      const first = this.#names.get(cluster) ?? { host: listed[0].host, port: listed[0].port };
+      this.#names.set(cluster, first);
+      recordAddress(span, first);
+      span.setAttribute("causet.redis.nodes", listed.map(({ host, port }) => `${host}:${port}`).join(" "));
 
       // A node flushes only its own keys, and no span shows which those are.
       const isPartial = /^flush(db|all)$/i.test(String(name)) && nodes.filter((node) => node.isPrimary).length > 1;

@@ -35,6 +35,9 @@ function instrumentRedis(instrumentations, library, options = {}) {
   }
   if (hooked.has(instrumentation)) return;
 
+  const tracer = Reflect.get(instrumentation, "tracer");
+  if (tracer) ledger.examine(tracer);
+
   if (ioredis) hookIoredis(instrumentation, ioredis, (exported.Cluster ?? exported.default?.Cluster)?.prototype, ledger);
   else hookNodeRedis(instrumentation, /** @type {import("./node-redis.js").Library} */ (library), ledger);
   hooked.add(instrumentation);

@@ -13,7 +13,7 @@ const { contained } = require("./ledger.js");
 /** @import { ResponseHook, Span } from "./encoding.js" */
 /** @import { Ledger, Tracer } from "./ledger.js" */
 /** @import { Instrumentation } from "../types.js" */
-/** @typedef {{condition?: {select: number}, options: {db?: number, name?: string, sentinels?: unknown}, sendCommand: Function}} Client */
+/** @typedef {{condition?: {select: number}, options: {db?: number, name?: string, sentinels?: unknown, stringNumbers?: boolean}, sendCommand: Function}} Client */
 /** @typedef {{nodes: () => {options: {host?: string, port?: number, readOnly?: boolean}}[]}} Cluster */
 /** @typedef {(span: Span, request: {cmdName: string, cmdArgs: unknown[]}) => void} RequestHook */
 /** @typedef {{requireParentSpan?: boolean, requestHook?: RequestHook, responseHook?: ResponseHook}} Config */
@@ -141,9 +141,21 @@ function onRequest(span, { cmdName, cmdArgs }) {
   }
 }
 
+/**
+ * Undoes the option `stringNumbers`. The hook gets a reply before it is decoded, so stored text is still a buffer.
+ *
+ * @param {unknown} reply
+ * @returns {unknown}
+ */
+function withNumbers(reply) {
+  if (Array.isArray(reply)) return reply.map(withNumbers);
+  return typeof reply === "string" && /^-?\d+$/.test(reply) ? Number(reply) : reply;
+}
+
 /** @type {ResponseHook} */
-function onResponse(span, name, args, reply) {
+function onResponse(span, name, args, received) {
   const client = clients.get(args);
+  const reply = client?.options.stringNumbers ? withNumbers(received) : received;
   const queued = client && transactions.get(client);
   if (queued && isQueued(reply)) {
     queued.set(args, [...(queued.get(args) ?? []), { span, name, end: span.end.bind(span) }]);

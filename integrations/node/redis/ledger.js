@@ -14,8 +14,10 @@ const { setInterval, clearInterval } = require("node:timers");
  * @typedef {object} Tracer
  * @property {(name: string, options?: object) => Span} startSpan
  * @property {() => Tracer} [_getTracer] Of a proxy, which stands in until a provider is registered.
- * @property {{shutdown: () => Promise<void>, forceFlush: () => Promise<void>}} [_spanProcessor]
+ * @property {Processor} [_spanProcessor] Since version 2 of the SDK.
+ * @property {() => Processor} [getActiveSpanProcessor] In version 1.
  */
+/** @typedef {{shutdown: () => Promise<void>, forceFlush: () => Promise<void>}} Processor */
 /** @typedef {{words: unknown[], number?: number}} Entry A command, and its number once it is sent. */
 
 const MARK_PERIOD_MS = 1000;
@@ -30,10 +32,23 @@ class Ledger {
   /** @type {Set<number>} In ascending order. */
   #running = new Set();
   #isAnnounced = false;
+  #hasWarnedOfSdk = false;
 
   /** @param {Selection | undefined} selection */
   constructor(selection) {
     this.selection = selection;
+  }
+
+  /**
+   * Warns if the marks can't be exported. Before a provider is registered, only the first command shows that.
+   *
+   * @param {Tracer} tracer
+   */
+  examine(tracer) {
+    const actual = tracer._getTracer?.() ?? tracer;
+    if (this.#hasWarnedOfSdk || actual.constructor?.name === "NoopTracer" || processorOf(actual)) return;
+    this.#hasWarnedOfSdk = true;
+    emitWarning("causet: this OpenTelemetry SDK is not supported: not all Redis commands can be numbered, so a lost span may look like a violation");
   }
 
   /**
@@ -100,7 +115,8 @@ class Ledger {
    * @param {Tracer} tracer
    */
   #announce(tracer) {
-    const processor = tracer._spanProcessor;
+    this.examine(tracer);
+    const processor = processorOf(tracer);
     if (!processor) return;
     this.#isAnnounced = true;
 
@@ -128,6 +144,11 @@ class Ledger {
       span.end();
     });
   }
+}
+
+/** @param {Tracer} tracer */
+function processorOf(tracer) {
+  return tracer._spanProcessor ?? tracer.getActiveSpanProcessor?.();
 }
 
 /**

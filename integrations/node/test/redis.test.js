@@ -7,6 +7,8 @@ const { execFileSync, spawnSync } = require("node:child_process");
 const fs = require("node:fs");
 const { tmpdir } = require("node:os");
 const { after, beforeEach, test } = require("node:test");
+const { setImmediate } = require("node:timers/promises");
+const { ProxyTracerProvider } = require("@opentelemetry/api");
 const { IORedisInstrumentation } = require("@opentelemetry/instrumentation-ioredis");
 const { RedisInstrumentation } = require("@opentelemetry/instrumentation-redis");
 const { JsonTraceSerializer } = require("@opentelemetry/otlp-transformer");
@@ -158,11 +160,29 @@ test("ioredis: a command that waits for the connection counts once", async (cont
   assert.deepEqual(check(), { verdict: "holds", operations: 2 });
 });
 
+test("ioredis: stringNumbers changes no recorded result", async (context) => {
+  const outputs = async (/** @type {boolean} */ stringNumbers) => {
+    const client = new ioredis.Redis(URL, { stringNumbers, lazyConnect: true });
+    context.after(() => client.disconnect());
+    await client.connect();
+    exporter.reset();
+
+    await client.pipeline().del("n").incr("n").get("n").mget("n").setnx("n", 5).hset("h", "f", 7).hget("h", "f").exec();
+    await client.multi().incr("n").get("n").exists("j").del("n", "h").exec();
+    return exporter.getFinishedSpans().flatMap((span) => span.attributes["causet.op.output"] ?? []);
+  };
+  const expected = await outputs(false);
+  assert.deepEqual(expected.slice(0, 3), ["0", "1", '"1"']);
+  assert.deepEqual(await outputs(true), expected);
+});
+
 test("node-redis: a transaction without spans is a known loss", async (context) => {
   const script = { NUMBER_OF_KEYS: 0, SCRIPT: "return 1", parseCommand: (/** @type {unknown} */ parser) => void parser, transformReply() {} };
   const client = await redis.createClient({ url: URL, scripts: { idle: redis.defineScript(script) } }).connect();
   context.after(() => client.destroy());
   await client.set("k", "a");
+  // Node's spans start on whole milliseconds, so the read could otherwise overlap this write.
+  untraced("PING");
   await client.multi().set("k", "b").idle().exec();
   await client.get("k");
   assert.equal(check().verdict, "unknown");
@@ -182,7 +202,7 @@ test("a Sentinel service has one address in both libraries", async (context) => 
   assert.deepEqual([...new Set(addresses)], ["sessions:6379"]);
 });
 
-test("the nodes of a cluster have its least address, and flush only a part of it", () => {
+test("the nodes of a cluster keep its first name, and flush only a part of it", () => {
   const nodes = [10000, 9000].map((port) => ({ host: "a", port, isPrimary: true, options: {} }));
   const clusters = new Clusters(() => nodes);
   const cluster = { connect() {} };
@@ -194,10 +214,34 @@ test("the nodes of a cluster have its least address, and flush only a part of it
     clusters.record(span, name, options);
     return { ...Reflect.get(span, "attributes") };
   };
-  const address = { "server.address": "a", "server.port": 9000 };
+  const address = { "server.address": "a", "server.port": 9000, "causet.redis.nodes": "a:9000 a:10000" };
   assert.deepEqual(recorded("get", nodes[0].options), address);
   assert.deepEqual(recorded("flushdb", nodes[0].options), { ...address, "causet.op.status": "info" });
   assert.deepEqual(recorded("get", {}), {});
+
+  nodes[1].port = 11000;
+  assert.deepEqual(recorded("get", nodes[0].options), { ...address, "causet.redis.nodes": "a:10000 a:11000" });
+});
+
+test("an SDK that can't export marks causes a warning, and a missing one does not", async () => {
+  /** @type {string[]} */
+  const warnings = [];
+  const listener = (/** @type {Error} */ warning) => void warnings.push(warning.message);
+  process.on("warning", listener);
+
+  const startSpan = () => assert.fail();
+  const processor = { shutdown: async () => {}, forceFlush: async () => {} };
+  const supported = [new ProxyTracerProvider().getTracer("test"), { startSpan, getActiveSpanProcessor: () => processor }];
+  const ledger = new Ledger(undefined);
+  for (const tracer of supported) ledger.examine(tracer);
+  await setImmediate();
+  assert.equal(warnings.length, 0);
+
+  for (const tracer of [{ startSpan }, { startSpan }]) ledger.examine(tracer);
+  await setImmediate();
+  process.off("warning", listener);
+  assert.equal(warnings.length, 1);
+  assert.match(warnings[0], /SDK is not supported/);
 });
 
 test("selected keys bypass the sampler, with the hash that Python gives them", () => {

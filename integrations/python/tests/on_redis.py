@@ -5,6 +5,7 @@ import inspect
 import json
 import os
 import random
+import signal
 import subprocess
 import sys
 from collections.abc import Callable, Iterator
@@ -22,6 +23,7 @@ from opentelemetry.sdk.trace.export import SimpleSpanProcessor
 from opentelemetry.sdk.trace.export.in_memory_span_exporter import InMemorySpanExporter
 
 import causet
+from causet._redis.clients import cluster_location
 from causet._redis.ledger import Ledger
 
 URL = os.environ["REDIS_URL"]
@@ -211,3 +213,78 @@ def test_a_processor_that_raises_on_marks_is_still_shut_down() -> None:
     ledger.announce()
     own.shutdown()
     processor.shutdown.assert_called_once()
+
+
+@pytest.mark.parametrize("library", [redis, redis.asyncio])
+def test_a_command_that_a_cluster_pipeline_sends_again_counts_once(library: Any, wait: Any) -> None:
+    client = library.RedisCluster.from_url(CLUSTER_URL)
+    wait(client.set("n", 0))
+
+    # The first attempt is refused, as while its slot moves.
+    script = "if redis.call('INCR', '{n}tries') == 1 then return {err = 'TRYAGAIN'} end return 1"
+    assert wait(client.pipeline().execute_command("EVAL", script, 1, "{n}tries").incr("n").execute()) == [1, 1]
+    wait(client.close() if library is redis else client.aclose())
+
+    spans = [span.attributes or {} for span in exporter.get_finished_spans() if "EVAL" in span.name]
+    counted = [span for span in spans if span.get("causet.op.status") != "fail"]
+    assert (len(spans), len(counted)) == (2, 1)
+    assert [span for span in spans if "causet.redis.number" in span] == counted
+
+
+def test_a_cluster_keeps_its_name_when_its_nodes_change() -> None:
+    nodes = {port: Mock(host="a", port=port) for port in (2, 1)}
+    manager = Mock(nodes_cache=nodes)
+    name = {"server.address": "a", "server.port": 1}
+    assert cluster_location(manager) == {**name, "causet.redis.nodes": "a:1 a:2"}
+
+    nodes[1].host = "b"
+    assert cluster_location(manager) == {**name, "causet.redis.nodes": "a:2 b:1"}
+
+
+LEAVING_CLIENT = """
+import os, signal, sys, threading, redis, causet
+from opentelemetry.instrumentation.redis import RedisInstrumentor
+from opentelemetry.sdk.trace import TracerProvider, export
+provider = TracerProvider()
+exporter = export.ConsoleSpanExporter(formatter=lambda span: span.to_json(indent=None) + os.linesep)
+provider.add_span_processor(export.BatchSpanProcessor(exporter, schedule_delay_millis=1e6))
+RedisInstrumentor().instrument(tracer_provider=provider)
+causet.instrument_redis()
+exec(sys.argv[2])
+redis.from_url(sys.argv[1]).set("a", 1)
+exec(sys.argv[3])
+"""
+TERMINATE = "signal.raise_signal(signal.SIGTERM)"
+CHAIN = "old = signal.signal(signal.SIGTERM, lambda *args: callable(old) and old(*args))"
+
+
+@pytest.mark.parametrize(
+    ("before", "after", "code", "has_end"),
+    [
+        ("", "os._exit(7)", 7, True),
+        ("", TERMINATE, -signal.SIGTERM, True),
+        ("signal.signal(signal.SIGTERM, lambda *_: os._exit(5))", TERMINATE, 5, True),
+        ("signal.signal(signal.SIGTERM, signal.SIG_IGN)", TERMINATE, 0, True),
+        ("", f"{CHAIN}; {TERMINATE}", 0, True),
+        ("exporter.export = lambda _: threading.Event().wait()", "os._exit(7)", 7, False),
+        ("exporter.export = lambda _: threading.Event().wait()", TERMINATE, -signal.SIGTERM, False),
+    ],
+)
+def test_a_worker_records_its_end_and_exits_as_it_would(before: str, after: str, code: int, *, has_end: bool) -> None:
+    worker = subprocess.run([sys.executable, "-c", LEAVING_CLIENT, URL, before, after], capture_output=True, timeout=60)
+    spans = [json.loads(line)["attributes"] for line in worker.stdout.splitlines()]
+    assert worker.returncode == code, worker.stderr
+    assert any(span.get("causet.redis.mark") == "end" for span in spans) == has_end
+    assert any(span.get("db.statement") == "SET a 1" for span in spans) == has_end
+
+
+def test_an_unknown_sdk_causes_a_warning_at_startup() -> None:
+    program = """
+import causet
+from opentelemetry import trace
+class Provider(trace.TracerProvider):
+    def get_tracer(self, *_): return object()
+trace.set_tracer_provider(Provider())
+causet.instrument_redis()
+"""
+    assert b"SDK is not supported" in subprocess.run([sys.executable, "-c", program], capture_output=True).stderr

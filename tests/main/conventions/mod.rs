@@ -1,5 +1,6 @@
 //! Operations from the spans of database and messaging clients, and from SDKs with coarse clocks.
 
+mod deployments;
 mod redis;
 
 use crate::kit::Random;

@@ -120,7 +120,7 @@ impl Consistency {
             shows_values: false,
             early_activity: BTreeMap::new(),
             sequences: Sequences::default(),
-            numbers: CommandNumbers::default(),
+            numbers: CommandNumbers::new(models::Options(&options.model_options)),
             first_unusable: None,
             has_orphans: false,
             is_cache: true,
@@ -305,7 +305,8 @@ impl Consistency {
 
     /// Checks what has changed, and returns violations, corrections and new errors.
     pub(super) fn judge(&mut self, now: Instant) -> Vec<Report> {
-        self.monitor.set_losses(self.losses(), now - self.began);
+        let losses = self.losses().into_iter().chain(self.stream.loss_between_hosts()).collect();
+        self.monitor.set_losses(losses, now - self.began);
         let (events, counts) = self.monitor.judge(now - self.began);
         Counters::add(&self.counters.operations, counts.accepted);
         Counters::add(&self.counters.unchecked_operations, counts.unchecked + counts.early + counts.unanswered);
@@ -468,7 +469,10 @@ mod tests {
                 let pair = |(key, value): &(&str, &str)| (builder.string(key), Any::Str(builder.string(value)));
                 let pairs: Vec<_> = attributes.iter().map(pair).collect();
                 let (attributes, start) = (builder.rows(&pairs), call * 1_000_000_000 + 1);
+                let host = spans[second as usize].1.iter().find(|(key, _)| *key == "host.name");
+                let resource = builder.resource_of(host.copied().as_slice());
                 builder.span(NewSpan {
+                    resource,
                     trace_id: 1,
                     id: second + 1,
                     start,
@@ -576,6 +580,18 @@ mod tests {
         ] {
             assert_eq!(in_order(lines), [], "{lines:?}");
         }
+    }
+
+    #[test]
+    fn hosts_share_a_local_server_once_a_value_has_passed_between_them() {
+        let run = |lines: &[(&str, &str)]| {
+            let on_host =
+                |(host, line)| [redis(line), vec![("server.address", "localhost"), ("host.name", host)]].concat();
+            verdicts("database", &(1..).zip(lines.iter().copied().map(on_host)).collect::<Vec<_>>())
+        };
+        let stale = [("a", "SET k 1"), ("b", "SET k 2"), ("a", "GET k -> 1")];
+        assert_eq!(run(&stale), []);
+        assert_eq!(run(&[&stale[..], &[("a", "SET j 1"), ("b", "GET j -> 1")]].concat()), [Answer::Violated]);
     }
 
     #[test]

@@ -164,9 +164,10 @@ fn result_of(
     result
 }
 
-/// If the model does not know an operation, it may only have another name.
+/// If the model does not know an operation, it may only have another name. Those of Redis are not the user's to rename.
 fn advise_on_names(result: &mut CheckResult, history: &History, model: &str, mapping: &HistoryMapping) {
     if let Some(cause) = result.cause.as_mut().filter(|cause| cause.kind == "unsupported")
+        && !history.has_commands()
         && let Some(entry) = models::find(model)
         && history.functions().iter().any(|name| entry.functions.iter().all(|known| known.name != name))
     {

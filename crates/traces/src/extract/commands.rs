@@ -119,7 +119,7 @@ impl Reader<'_> {
         let stated = super::find(span, self.status);
         let status = match super::status(self.store, span, stated)? {
             _ if stated.is_none() && is_miss && span.end() != 0 => Status::Ok,
-            Status::Info if !is_batch && self.lacks_script(span) => Status::Fail,
+            Status::Info if !is_batch && self.was_refused(span) => Status::Fail,
             Status::Ok if stated.is_none() && self.attribute_text(span, &["error.type"]).is_some() => Status::Info,
             status => status,
         };
@@ -199,13 +199,10 @@ impl Reader<'_> {
             && (says_so(Any::Str(span.status_message())) || events.any(|(_, any)| says_so(any)))
     }
 
-    /// `host:port`, spelled in one way.
     fn server(&self, span: StoredSpan<'_>, system: &str) -> String {
-        let address = self.attribute_text(span, semconv::REMOTE_ADDRESS);
-        let Some(address) = address.map(|address| address.to_lowercase()) else { return String::new() };
-        let host = if ["127.0.0.1", "::1"].contains(&&*address) { "localhost" } else { &address };
+        let Some(address) = self.attribute_text(span, semconv::REMOTE_ADDRESS) else { return String::new() };
         let port = self.attribute_text(span, semconv::REMOTE_PORT);
-        format!("{host}:{}", port.as_deref().unwrap_or(if system == "memcached" { "11211" } else { "6379" }))
+        server_name(&address, port.as_deref().unwrap_or(if system == "memcached" { "11211" } else { "6379" }))
     }
 
     fn response(&self, any: Any) -> Value {
@@ -220,11 +217,31 @@ impl Reader<'_> {
         parsed(value, self.parse)
     }
 
-    /// Whether the server did not know a script, and so has run nothing. Clients then load it and try again.
-    fn lacks_script(&self, span: StoredSpan<'_>) -> bool {
+    /// Whether the server has run nothing, because it lacks the script or the slot. Clients then try again in another span.
+    fn was_refused(&self, span: StoredSpan<'_>) -> bool {
         let message = self.store.text(span.status_message());
-        message.starts_with("NOSCRIPT ") || message.starts_with("NoScriptError: ")
+        ["NOSCRIPT ", "NoScriptError: ", "MOVED ", "ASK "].iter().any(|error| message.starts_with(error))
     }
+
+    /// Removes the commands that a pipeline has sent again in a child span, after a redirection. The pipeline records their effect.
+    pub(super) fn remove_resent(&self, calls: &mut Vec<ClientCall>) {
+        let pipelines = calls.iter().filter(|call| call.is_batch).map(|call| self.store.span(call.span));
+        let pipelines: BTreeMap<_, _> = pipelines.map(|span| ((span.trace(), span.id()), span)).collect();
+
+        calls.retain(|call| {
+            let span = self.store.span(call.span);
+            let Some(&pipeline) = pipelines.get(&(span.trace(), span.parent())) else { return true };
+            let statements = [pipeline, span].map(|span| self.attribute_text(span, semconv::DB_STATEMENT));
+            let [Some(all), Some(own)] = statements else { return true };
+            call.is_batch || span.start() > pipeline.end() || all.lines().all(|line| line != own)
+        });
+    }
+}
+
+/// `host:port`, spelled in one way.
+pub(super) fn server_name(host: &str, port: &str) -> String {
+    let host = if ["127.0.0.1", "::1"].contains(&host) { "localhost" } else { host };
+    format!("{}:{port}", host.to_lowercase())
 }
 
 /// A name for the commands of a span.

@@ -5,6 +5,7 @@
 
 use super::commands::{ClientCall, CommandEffect, Names, span_name};
 use super::extraction::nanos;
+use super::loopback::{LocalUse, local_host};
 use super::redis::{Effect, NOT_MODELED, REDACTED, Reach};
 use super::servers::{Servers, is_acknowledged_write};
 use super::strings::StringOperation;
@@ -36,6 +37,8 @@ struct Keyspace<'a> {
     doubted: BTreeSet<Option<&'a str>>,
     flush_deletions: usize,
     listed_keys: usize,
+    /// By object, if some hosts may each have their own server.
+    local_uses: Option<BTreeMap<Value, Vec<LocalUse<'a>>>>,
 }
 
 /// Adds the operations of these spans. `is_replicated`: whether all servers hold the same data.
@@ -43,7 +46,7 @@ pub(super) fn extract(
     reader: &Reader<'_>,
     spans: &[usize],
     is_replicated: bool,
-    Stream { connections, presence, selections }: &mut Stream,
+    Stream { connections, presence, selections, clusters, local_servers }: &mut Stream,
     is_partial: bool,
     out: &mut Extraction,
 ) {
@@ -55,6 +58,7 @@ pub(super) fn extract(
             Err(reason) => out.refused.push((span, reason)),
         }
     }
+    clusters.apply(reader.store, &mut calls, &mut names);
     for call in &calls {
         let span = reader.store.span(call.span);
         connections.observe(reader.processes.identity(span), span, call, !is_partial);
@@ -67,11 +71,15 @@ pub(super) fn extract(
         }
     }
     calls.retain(|call| call.status != Status::Fail);
+    reader.remove_resent(&mut calls);
     out.unselected += selections.apply(&mut calls);
     doubt_repetitions(reader, &mut calls);
     presence.review(&mut calls);
+    local_servers.add(reader, &calls, is_partial);
+    let host_groups = if is_partial { None } else { std::mem::take(local_servers).groups() };
 
     let mut keyspace = Keyspace::new(reader, &names, &calls, is_partial);
+    keyspace.local_uses = host_groups.is_some().then(BTreeMap::new);
     let unrecorded = if is_partial { Vec::new() } else { keyspace.unrecorded(&calls) };
     let (first, scope) = (out.drafts.len(), out.scope);
     out.is_cache = first == 0;
@@ -82,6 +90,11 @@ pub(super) fn extract(
         call.steps.iter().for_each(|step| keyspace.add(&call, step, out));
     }
     out.doubts.extend(unrecorded);
+
+    if let Some((groups, uses)) = host_groups.zip(keyspace.local_uses) {
+        let handovers = uses.into_iter().map(|(key, uses)| (key, groups.handovers(uses)));
+        out.handovers.extend(handovers.filter(|(_, losses)| !losses.is_empty()));
+    }
 }
 
 /// The instrumentation of ioredis gives a command two spans if it has to wait for the connection, and the hooks up to 0.1.6 do not
@@ -146,7 +159,17 @@ impl<'a> Keyspace<'a> {
             }
         }
         let doubted = BTreeSet::new();
-        Self { reader, names, servers, homes, is_partial, doubted, flush_deletions: 0, listed_keys: 0 }
+        Self {
+            reader,
+            names,
+            servers,
+            homes,
+            is_partial,
+            doubted,
+            flush_deletions: 0,
+            listed_keys: 0,
+            local_uses: None,
+        }
     }
 
     fn name(&self, key: &str, home: Home<'_>) -> Value {
@@ -196,7 +219,7 @@ impl<'a> Keyspace<'a> {
                 }
             },
             Effect::Flush { all_databases } => self.flush(call, step, *all_databases, out),
-            Effect::Opaque { reach, why } => self.opaque(call, reach, reason(why), out),
+            Effect::Opaque { reach, why } => self.opaque(call, step, reach, reason(why), out),
             Effect::Unjudged { key, why } => {
                 let known = key.iter().flat_map(|key| self.objects(key, Some(self.names.database(call))));
                 out.doubts.push(Doubt::unverified(call.span, known.collect(), reason(why)));
@@ -206,17 +229,9 @@ impl<'a> Keyspace<'a> {
         }
     }
 
-    fn operation(&self, call: &ClientCall, step: &CommandEffect, key: Value, out: &mut Extraction) {
-        let reader = self.reader;
-        let span = reader.store.span(call.span);
-        let mut operation = step.operation(nanos(span.start()));
-        let is_joint = call.steps.len() > 1 && matches!(&*step.command, "MSET" | "MGET");
-        let own_batch = || is_joint.then(|| Value::list([span_name(span), Value::Int(step.line as i64)]));
-        if let Some(batch) = call.transaction.clone().or_else(own_batch) {
-            out.has_batches = true;
-            let place = reader.numbering.number(span).unwrap_or(0).saturating_add(step.line as i64);
-            operation.fields.extend([CommandField::Batch.with(batch), CommandField::Step.with(place)]);
-        }
+    fn operation(&mut self, call: &ClientCall, step: &CommandEffect, key: Value, out: &mut Extraction) {
+        let span = self.reader.store.span(call.span);
+        let operation = step.operation(nanos(span.start()));
 
         let (function, output) = (operation.function, &operation.output);
         if output.is_none()
@@ -236,12 +251,28 @@ impl<'a> Keyspace<'a> {
         if function == "get" && call.database.is_none() {
             out.assume(call.span, "spans without `db.namespace` are taken to use database 0");
         }
-        self.record(call, key, operation, out);
+        self.record(call, step, key, operation, out);
     }
 
-    fn record(&self, call: &ClientCall, key: Value, operation: StringOperation, out: &mut Extraction) {
-        let StringOperation { function, input, output, fields } = operation;
+    fn record(
+        &mut self,
+        call: &ClientCall,
+        step: &CommandEffect,
+        key: Value,
+        operation: StringOperation,
+        out: &mut Extraction,
+    ) {
+        let StringOperation { function, input, output, mut fields } = operation;
         let span = self.reader.store.span(call.span);
+        let is_joint = call.steps.len() > 1 && matches!(&*step.command, "MSET" | "MGET");
+        let own_batch = || is_joint.then(|| Value::list([span_name(span), Value::Int(step.line as i64)]));
+        if let Some(batch) = call.transaction.clone().or_else(own_batch) {
+            out.has_batches = true;
+            let place = self.reader.numbering.number(span).unwrap_or(0).saturating_add(step.line as i64);
+            fields.extend([CommandField::Batch.with(batch), CommandField::Step.with(place)]);
+        }
+
+        self.note_local_use(call, &key);
         let process = self.reader.process(span);
         let host = self.reader.store.text(span.process_identity().machine);
         if !host.is_empty() && !out.hosts.contains_key(&process) {
@@ -259,6 +290,12 @@ impl<'a> Keyspace<'a> {
         if let Some(draft) = out.drafts.get_mut(added) {
             draft.command_fields = Some(if fields.is_empty() { Value::Nil } else { Value::map(fields) });
         }
+    }
+
+    fn note_local_use(&mut self, call: &ClientCall, key: &Value) {
+        let Some(host) = self.local_uses.as_ref().and_then(|_| local_host(self.reader, call)) else { return };
+        let used = LocalUse { host, period: self.period(call) };
+        self.local_uses.get_or_insert_default().entry(key.clone()).or_default().push(used);
     }
 
     fn add_doubted(&mut self, call: &ClientCall, step: &CommandEffect, why: &'static str, out: &mut Extraction) {
@@ -289,22 +326,26 @@ impl<'a> Keyspace<'a> {
         self.flush_deletions += self.homes.len();
         if self.flush_deletions > MAX_FLUSH_DELETIONS {
             let reach = Reach { any_key: true, any_database: all_databases, ..Reach::default() };
-            return self.opaque(call, &reach, format!("`{}` removes every key", step.command), out);
+            return self.opaque(call, step, &reach, format!("`{}` removes every key", step.command), out);
         }
+        let mut removed = Vec::new();
         for (key, homes) in &self.homes {
             let group = self.servers.home(self.names.server(call), key);
             for home in homes.iter().filter(|home| all_databases || home.1 == self.names.database(call)) {
                 if group == Some(home.0) {
-                    self.operation(call, step, self.name(key, *home), out);
+                    removed.push(self.name(key, *home));
                 } else if group.is_none() {
                     let reason = format!("the server of `{}` is not known", step.command);
                     out.doubts.push(Doubt::unknown_state(call.span, vec![self.name(key, *home)], reason));
                 }
             }
         }
+        for object in removed {
+            self.operation(call, step, object, out);
+        }
     }
 
-    fn opaque(&mut self, call: &ClientCall, reach: &Reach, reason: String, out: &mut Extraction) {
+    fn opaque(&mut self, call: &ClientCall, step: &CommandEffect, reach: &Reach, reason: String, out: &mut Extraction) {
         // Without an index, the call may have used any database.
         let database = (call.database.is_some() && !reach.any_database).then(|| self.names.database(call));
         let is_listed = reach.any_key && database.is_some() && !self.is_partial && self.listed_keys < MAX_LISTED_KEYS;
@@ -319,7 +360,7 @@ impl<'a> Keyspace<'a> {
 
         if self.reader.has_model && (!reach.any_key || is_listed) {
             for key in BTreeSet::from_iter(&keys) {
-                self.record(call, key.clone(), StringOperation::blind(UNKNOWN_WRITE), out);
+                self.record(call, step, key.clone(), StringOperation::blind(UNKNOWN_WRITE), out);
             }
             return out.doubts.push(Doubt::unverified(call.span, keys, reason));
         }

@@ -1,6 +1,8 @@
 //! The operations of spans before they become a history, and what could not be turned into operations.
 
+use super::clusters::ClusterNames;
 use super::commands::Connections;
+use super::loopback::LocalServers;
 use super::selection::Selections;
 use super::{Extracted, Reader, SpanOperation};
 use crate::store::{SpanStore, StoredSpan};
@@ -73,6 +75,15 @@ pub struct Stream {
     pub(super) presence: super::presence::Presence,
     pub(super) connections: Connections,
     pub(super) selections: Selections,
+    pub(super) clusters: ClusterNames,
+    pub(super) local_servers: LocalServers,
+}
+
+impl Stream {
+    /// The loss that stands for [`Recording::losses_by_key`] of hosts that may each have their own server.
+    pub fn loss_between_hosts(&self) -> Option<Loss> {
+        self.local_servers.loss()
+    }
 }
 
 /// Which operations are extracted.
@@ -126,6 +137,8 @@ pub struct Extraction {
     pub origins: Vec<(Value, Origin)>,
     /// See [`Recording::hosts`].
     pub(super) hosts: BTreeMap<String, Arc<str>>,
+    /// By key: when it may have passed to the local server of another host.
+    pub(super) handovers: BTreeMap<Value, Vec<Loss>>,
     /// Only of a stream, whose other keys are not known here.
     pub flushes: Vec<Flush>,
     /// Whether a command has `causet.private`.
@@ -214,6 +227,7 @@ impl Extraction {
         let mut recording = Recording {
             cache_keys: commands.map(|draft| draft.operation.key.clone()).collect(),
             hosts: self.hosts.clone(),
+            losses_by_key: self.handovers.clone(),
             is_excerpt: self.scope.period.since.is_some(),
             is_cache: self.is_cache,
             has_private_values: self.has_private_values,

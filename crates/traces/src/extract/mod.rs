@@ -4,10 +4,12 @@
 //! `info`. Values are JSON text or native attributes. Rules don't apply to spans with `causet.op.f`, and the built-in
 //! rule sets only to spans that no other rule matches.
 
+mod clusters;
 mod commands;
 mod database;
 mod declarations;
 mod extraction;
+mod loopback;
 mod losses;
 mod messaging;
 mod numbering;
@@ -71,6 +73,13 @@ pub struct Extracted {
 pub fn count(store: &SpanStore, asked: impl Fn(StoredSpan<'_>) -> bool) -> u64 {
     let key = store.key("causet.op.f");
     store.iter().filter(|span| key.is_some() && asked(*span) && find(*span, key).is_some()).count() as u64
+}
+
+/// Whether the rule set `database` would read any span.
+#[doc(hidden)]
+pub fn has_database_commands(store: &SpanStore) -> bool {
+    let rules: Vec<Rule> = rule_set("database").iter().flatten().filter_map(|text| Rule::new(text).ok()).collect();
+    store.iter().any(|span| rules.iter().any(|rule| rule.takes(store, span)))
 }
 
 #[derive(Clone, Debug, PartialEq)]
@@ -194,6 +203,7 @@ struct Reader<'a> {
     process: Option<Sym>,
     thread: Option<Sym>,
     transaction: Option<Sym>,
+    pod: Option<Sym>,
     numbering: numbering::NumberKeys,
     declarations: declarations::DeclarationKeys,
     framings: FramingKeys,
@@ -222,6 +232,7 @@ impl<'a> Reader<'a> {
             process: key("causet.op.process"),
             thread: key("thread.id"),
             transaction: key("causet.redis.transaction"),
+            pod: key("k8s.pod.name"),
             numbering: numbering::NumberKeys::new(store),
             declarations: declarations::DeclarationKeys::new(store),
             has_model: scope.has_redis_model,

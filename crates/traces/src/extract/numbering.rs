@@ -14,14 +14,15 @@ use crate::causal::resolution::Resolutions;
 use crate::semconv::REDIS_MARK;
 use crate::store::{Any, SpanStore, StoredSpan, Sym};
 use causet_checkers::history::{Loss, OPEN};
+use causet_checkers::models::Options;
 use std::collections::BTreeMap;
 use std::sync::Arc;
 
-/// How long a process may have outlived its last exported span: the default batch interval and export timeout of the SDKs.
+/// How long after the last span of its process a missing command is given up: the default batch interval and export timeout of the SDKs.
 const MAX_UNEXPORTED_NANOS: i64 = 35_000_000_000;
 /// Beyond so many runs of consecutive commands, the oldest gaps of a process are merged.
 const MAX_RUNS: usize = 256;
-/// Beyond so many processes, a stream forgets the one that has been silent for the longest time.
+/// Beyond so many processes, a stream forgets the one whose losses end first.
 const MAX_SENDERS: usize = 4096;
 
 pub(super) struct NumberKeys {
@@ -74,15 +75,22 @@ struct Sender {
 }
 
 /// The numbers that have arrived from each process, in any order.
-#[derive(Default)]
 #[doc(hidden)]
 pub struct CommandNumbers {
+    /// For how many nanoseconds a process without an end mark may outlive its last span.
+    silence: i64,
     senders: BTreeMap<String, Sender>,
     /// The missing commands of the processes that were forgotten.
     forgotten: u64,
 }
 
 impl CommandNumbers {
+    /// `options` are those of the model, which rejects malformed ones.
+    pub fn new(options: Options<'_>) -> Self {
+        let silence = options.silence().and_then(|time| i64::try_from(time.as_nanos()).ok()).unwrap_or(OPEN);
+        Self { silence, senders: BTreeMap::new(), forgotten: 0 }
+    }
+
     pub fn add(&mut self, store: &SpanStore) {
         let Some(process) = store.key("causet.redis.process") else { return };
         let (keys, mark) = (NumberKeys::new(store), store.key(REDIS_MARK));
@@ -111,13 +119,31 @@ impl CommandNumbers {
     /// Bounds the memory of a stream.
     pub fn forget_oldest(&mut self) {
         while self.senders.len() > MAX_SENDERS {
-            let oldest = self.senders.iter().min_by_key(|(_, sender)| sender.last_seen).map(|(id, _)| id.clone());
+            let oldest = self.senders.iter().min_by_key(|(_, sender)| sender.latest_end(self.silence));
+            let oldest = oldest.map(|(id, _)| id.clone());
             self.forgotten += oldest.and_then(|id| self.senders.remove(&id)).map_or(0, |sender| sender.missing(OPEN));
         }
     }
 
     pub fn losses(&self) -> Vec<Loss> {
-        self.senders.values().flat_map(Sender::losses).collect()
+        self.senders.values().flat_map(Sender::losses).chain(self.silences()).collect()
+    }
+
+    /// The losses that are only presumed: a process that recorded no end may have gone on, with an exporter that is cut off.
+    pub fn silences(&self) -> Vec<Loss> {
+        let silent = self.senders.values().filter(|sender| !sender.has_ended() && self.silence > 0);
+        let loss = |sender: &Sender| {
+            let (name, seconds, option) = (&sender.name, self.silence / 1_000_000_000, Options::SILENCE.name);
+            Loss {
+                from: sender.last_seen.saturating_add(1),
+                until: sender.latest_end(self.silence),
+                reason: format!(
+                    "{name} recorded no end, so it may have written for {seconds} s more (model option `{option}`)"
+                )
+                .into(),
+            }
+        };
+        silent.map(loss).collect()
     }
 
     /// How many commands that had ended by a time are certainly missing, after the first span of their process.
@@ -169,6 +195,10 @@ impl Sender {
         self.ended_after == Some(self.issued)
     }
 
+    fn latest_end(&self, silence: i64) -> i64 {
+        if self.has_ended() { self.last_seen } else { self.last_seen.saturating_add(silence) }
+    }
+
     /// The time by which all commands up to a number had ended.
     fn end_of(&self, number: i64) -> i64 {
         self.settled
@@ -201,14 +231,7 @@ impl Sender {
             latest_start: i64::MIN,
         });
         let gaps = before.into_iter().chain(self.gaps());
-        let gaps =
-            gaps.map(|gap| Loss { from: gap.latest_start, until: self.end_of(gap.next - 1), reason: reason.clone() });
-
-        let tail = (!self.has_ended()).then(|| Loss {
-            from: self.last_seen.saturating_add(1),
-            until: self.last_seen.saturating_add(MAX_UNEXPORTED_NANOS),
-            reason: format!("the last commands of {} may not have been exported", self.name).into(),
-        });
-        gaps.chain(tail).collect()
+        gaps.map(|gap| Loss { from: gap.latest_start, until: self.end_of(gap.next - 1), reason: reason.clone() })
+            .collect()
     }
 }

@@ -38,6 +38,10 @@ class Command:
             words[0] = self.arguments[0].decode(errors="replace")
         return " ".join([self.name, *map(quote, words)])
 
+    def is_part_of(self, whole: "Command") -> bool:
+        """Whether it is the same command, on all or some of the keys."""
+        return self.name == whole.name and set(self.arguments) <= set(whole.arguments)
+
     def result(self, reply: object) -> object:
         """`True` stands for a reply that is not checked, and may be large or secret."""
         if self.name == "MGET" and isinstance(reply, list):

@@ -16,8 +16,17 @@ from typing import Any
 from opentelemetry import trace
 from opentelemetry.context import Context
 
-from causet._redis.clients import INSTRUMENTATION, commands_of, is_transaction, location, sdk_tracer
+from causet._redis.clients import (
+    INSTRUMENTATION,
+    commands_of,
+    is_supported,
+    is_transaction,
+    location,
+    nodes_manager,
+    sdk_tracer,
+)
 from causet._redis.encoding import Command, ConvertedReplyError
+from causet._redis.exits import surround_immediate_exit
 from causet._redis.ledger import Ledger, contained
 from causet._redis.selection import Selection
 
@@ -26,6 +35,9 @@ installed: list[Ledger] = []
 
 # A command may run others, as when it asks a sentinel for the primary.
 annotated_span: ContextVar[object] = ContextVar("causet_redis_span", default=None)
+
+# The commands of the running call to a cluster, whose client may resend them after a redirection, or split them.
+cluster_commands: ContextVar[Sequence[Command]] = ContextVar("causet_redis_cluster_commands", default=())
 
 
 class Call:
@@ -99,6 +111,18 @@ def start_unsampled(ledger: Ledger, commands: list[Command], *, is_pipeline: boo
     return ledger.tracer.start_span(name, Context(), trace.SpanKind.CLIENT, attributes)
 
 
+def is_resent(commands: list[Command], cleanup: ExitStack) -> bool:
+    """Whether a call to a cluster is only a part of an enclosing one. Otherwise, it becomes the enclosing one."""
+    if commands and all(any(map(command.is_part_of, cluster_commands.get())) for command in commands):
+        return True
+
+    running = list(commands)
+    cleanup.callback(cluster_commands.reset, cluster_commands.set(running))
+    # A task that the call has started keeps a copy of the context.
+    cleanup.callback(running.clear)
+    return False
+
+
 def begin(ledger: Ledger, client: Any, method: str, args: Sequence[object], cleanup: ExitStack) -> Call | None:
     """Numbers a call, and records it if it has a span or needs one."""
     if ledger.tracer is None and (tracer := sdk_tracer(getattr(client, method))):
@@ -110,6 +134,14 @@ def begin(ledger: Ledger, client: Any, method: str, args: Sequence[object], clea
     selected = sum(map(ledger.selection.includes, commands)) if ledger.selection else len(commands)
 
     span: Any = trace.get_current_span()
+    if ledger.tracer is None and is_of_instrumentation(span):
+        ledger.warn_of_sdk()
+    if nodes_manager(client) and is_resent(commands, cleanup):
+        # The enclosing span records the effect, which must count only once.
+        if is_of_instrumentation(span):
+            span.set_attribute("causet.op.status", "fail")
+        return None
+
     if not is_of_instrumentation(span):
         span = None
         if ledger.selection and selected and ledger.tracer and not is_suppressed():
@@ -184,7 +216,15 @@ def install(selection: Selection | None) -> None:
         return
 
     import_module("redis")
-    installed.append(Ledger(selection))
+    ledger = Ledger(selection)
+    installed.append(ledger)
+    surround_immediate_exit(ledger.leaving)
+
+    # Without a provider, only the first command shows the SDK.
+    tracer = trace.get_tracer(INSTRUMENTATION)
+    if not isinstance(tracer, trace.ProxyTracer | trace.NoOpTracer) and not is_supported(tracer):
+        ledger.warn_of_sdk()
+
     for package in ("redis", "redis.asyncio"):
         client = import_module(f"{package}.client")
         wrap_inside_span(client.Redis, "execute_command")

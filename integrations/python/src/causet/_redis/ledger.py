@@ -15,9 +15,12 @@ from typing import Any
 
 from opentelemetry.context import Context
 
+from causet._redis.exits import surround_termination
 from causet._redis.selection import Selection
 
 MARK_PERIOD_SECONDS = 1.0
+# How long the export of the last spans may delay an exit that would be immediate.
+MAX_EXIT_DELAY_SECONDS = 1.0
 
 
 @contextmanager
@@ -34,6 +37,7 @@ class Ledger:
         self.selection = selection
         # The instrumentation's tracer without its sampler.
         self.tracer: Any = None
+        self._has_warned = False
         self._renew()
         if hasattr(os, "register_at_fork"):
             os.register_at_fork(after_in_child=self._renew)
@@ -47,6 +51,7 @@ class Ledger:
         self._running: dict[int, None] = {}
         self._last_record = 0.0
         self._is_announced = False
+        self._has_seen_sigterm_action = False
         self._ended = Event()
 
     def attach(self, tracer: Any) -> None:
@@ -69,8 +74,20 @@ class Ledger:
 
         tracer.span_processor.shutdown = end_and_shutdown
 
+    def warn_of_sdk(self) -> None:
+        if not self._has_warned:
+            self._has_warned = True
+            logging.getLogger("causet").warning(
+                "this OpenTelemetry SDK is not supported: not all Redis commands can be numbered, "
+                "so a lost span may look like a violation"
+            )
+
     def announce(self) -> None:
         """Starts the marks, unless this process already has."""
+        # By its first command, an application has usually installed its own handler.
+        if self.tracer is not None and not self._has_seen_sigterm_action:
+            self._has_seen_sigterm_action = surround_termination(self.leaving)
+
         with self._lock:
             if self._is_announced or self.tracer is None:
                 return
@@ -79,6 +96,30 @@ class Ledger:
         # No thread can start while the interpreter exits.
         with suppress(RuntimeError):
             Thread(target=self._keep_marking, name="causet-redis-marks", daemon=True).start()
+
+    @contextmanager
+    def leaving(self) -> Iterator[None]:
+        """Exports the end of a process that is about to die without shutting its SDK down."""
+        exported, survived = Event(), Event()
+
+        def end() -> None:
+            # The lock keeps other threads from sending commands after the mark.
+            with self._lock:
+                self._mark("end")
+                with suppress(Exception):
+                    self.tracer.span_processor.force_flush()
+                exported.set()
+                survived.wait()
+
+        # The export may hang, and a signal may have interrupted the holder of any lock. Nothing may prevent the exit.
+        with suppress(BaseException):
+            if self._is_announced and not self._ended.is_set():
+                Thread(target=end, name="causet-redis-end", daemon=True).start()
+                exported.wait(MAX_EXIT_DELAY_SECONDS)
+        try:
+            yield
+        finally:
+            survived.set()
 
     def begin(self, count: int) -> range:
         with self._lock:
