@@ -20,9 +20,8 @@ fn no_value_moves_a_line_number() {
             json!({"process": 0, "f": "write", "input": new, "call": 2, "return": 3}),
             json!({"process": 1, "f": "read", "output": old, "call": 4, "return": 5}),
         ];
-        let text = format!(
-            "stale read: read returned {old:?} (line 3), but write {new:?} (line 2) had completed 1 ns earlier"
-        );
+        let text =
+            format!("stale read: read returned {old:?} (line 3), but write {new:?} (line 2) had completed earlier");
         let history = lines.map(|line| format!("{line}\n")).concat();
         assert_eq!(conclusion(&history), json!({"anomaly": "stale-read", "text": text}));
 

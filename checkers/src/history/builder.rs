@@ -349,6 +349,12 @@ impl HistoryBuilder {
         self.history.initial = Some(value);
     }
 
+    /// What the input leaves open.
+    #[doc(hidden)]
+    pub fn unstated_mut(&mut self) -> &mut super::Unstated {
+        &mut self.history.unstated
+    }
+
     /// The input of the pending operation of a process, for readers whose completions repeat it.
     pub fn open_input(&self, process: &str) -> Option<&Value> {
         let id = *self.process_ids.get(process)?;

@@ -70,6 +70,16 @@ impl Names {
     }
 }
 
+/// What the file of a history leaves open, so that its reader had to choose.
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
+#[doc(hidden)]
+pub struct Unstated {
+    /// Whether an absent key reads as null or as `""`. [`History::initial`] is a guess.
+    pub absent_value: bool,
+    /// The unit of times. They give an order, but no durations.
+    pub time_unit: bool,
+}
+
 /// An immutable list of operations: first those that may have happened, then those that failed. Both parts keep the
 /// order in which they were given (for events: the order of the calls).
 ///
@@ -87,6 +97,7 @@ pub struct History {
     fields: Vec<Value>,
     failed: usize,
     initial: Option<Value>,
+    unstated: Unstated,
     begins_late: bool,
     recording: Recording,
     is_sampled: bool,
@@ -322,6 +333,23 @@ impl History {
     /// The initial value of objects, if the input format states it.
     pub fn initial(&self) -> Option<&Value> {
         self.initial.as_ref()
+    }
+
+    #[doc(hidden)]
+    pub fn unstated(&self) -> Unstated {
+        self.unstated
+    }
+
+    #[doc(hidden)]
+    #[must_use]
+    pub fn with_unstated(self, unstated: Unstated) -> Self {
+        Self { unstated, ..self }
+    }
+
+    /// [`History::time_ns`] for reports: `None` unless the times are known to be nanoseconds.
+    #[doc(hidden)]
+    pub fn stated_time_ns(&self, index: usize) -> Option<(i64, i64)> {
+        if self.unstated.time_unit { None } else { self.time_ns(index) }
     }
 
     /// Marks a history that was recorded from a system that was already running, as traces are: each key may have had a

@@ -27,6 +27,7 @@ impl History {
             all,
             functions: self.functions.clone(),
             initial: self.initial.clone(),
+            unstated: self.unstated,
             ..Self::default()
         }
     }

@@ -18,6 +18,7 @@ impl History {
     pub(crate) fn select(&self, selection: impl Fn(usize) -> Selected) -> Self {
         let mut part = Self {
             initial: self.initial.clone(),
+            unstated: self.unstated,
             begins_late: self.begins_late,
             recording: self.recording.clone(),
             is_sampled: self.is_sampled,

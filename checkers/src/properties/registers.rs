@@ -364,7 +364,8 @@ fn decide(subject: &Subject<'_>, (key, indices): &Object, budget: &Budget, regis
     if register == Register::Stale {
         measures.push(Measure { name: "k", value: versions, unit: "versions" });
         if subject.history.time_ns(0).is_some() {
-            measures.push(Measure { name: "delta", value: delta, unit: "ns" });
+            let unit = if subject.history.unstated().time_unit { "ticks" } else { "ns" };
+            measures.push(Measure { name: "delta", value: delta, unit });
         }
     }
     Verdict::Holds(Witness { engine: ENGINE, measures, ..Witness::default() })

@@ -337,7 +337,8 @@ fn farthest(history: &History, mut outcome: Outcome, violated: impl Fn(i64) -> O
         let Some(better) = violated(most + 1) else { break };
         (outcome, most) = (better, most + 1);
     }
-    explained(outcome, &format!("violated unless clocks differ by more than {}", duration(most)))
+    let most = if history.unstated().time_unit { format!("{most} ticks") } else { duration(most) };
+    explained(outcome, &format!("violated unless clocks differ by more than {most}"))
 }
 
 /// The times between operations of a counterexample that came one after the other, in order.

@@ -51,6 +51,7 @@ impl Prepared<'_> {
 
     /// The outcome if the initial state is unknown, given the one for the model's default.
     pub(super) fn with_another_start(&self, property: &'static PropertyEntry, outcome: Outcome) -> Outcome {
+        let outcome = self.unless_absence_differs(property, outcome);
         // The isolation engine infers initial values itself.
         let is_inferred = matches!(property.decide, Decide::Transactions(_)) && self.has_transactions()
             || outcome.engines.contains_key(crate::isolation::ENGINE);
@@ -86,6 +87,42 @@ impl Prepared<'_> {
         }
         let separate = self.with_separate_starts(property, option, outcome);
         if separate.violated == with_one.violated { with_one } else { separate }
+    }
+
+    /// What an absent key reads as, if that is only the guess of a reader.
+    pub(super) fn guessed_absence(&self) -> Option<&Value> {
+        let is_open = self.history.unstated().absent_value && Options(self.query.options).get("initial").is_none();
+        if is_open && self.entry.has_option("initial") { self.history.initial() } else { None }
+    }
+
+    /// A violation must stand whether an absent key reads as null or as `""`, unless that is stated.
+    fn unless_absence_differs(&self, property: &'static PropertyEntry, outcome: Outcome) -> Outcome {
+        let Some(guess) = self.guessed_absence() else { return outcome };
+        if outcome.violated.is_empty() {
+            return outcome;
+        }
+        let other = if guess.is_nil() { Value::str("") } else { Value::Nil };
+        let Some(model) = self.starting_with("initial", &other) else { return outcome };
+
+        // Explaining the violation may have used up the time, and that must not cost the verdict.
+        let budget = Budget { stop: Stop::new(), ..self.budget_of_guess() };
+        let violated_in = |part: &Prepared<'_>| part.judge_with(property, &*model, Shrink::Off, &budget).violated;
+        let certain = match property.decide {
+            Decide::EachObject(_) => violated_in(&self.only(&outcome.violated)),
+            _ => Vec::new(),
+        };
+        // All keys of a store share the value, so it is also a violation if each of the two fails on another key.
+        if certain.is_empty() && !violated_in(self).is_empty() {
+            return outcome;
+        }
+
+        let mut excused = outcome.violated.clone();
+        excused.retain(|key| certain.binary_search(key).is_err());
+        let detail = format!(
+            "violated if an absent key reads as {guess}, but no violation is known if it reads as {other}: state it with \
+             the model option `initial={guess}` or `initial={other}`"
+        );
+        outcome.excusing(&excused, &detail)
     }
 
     /// Whether the keys began with different values, as far as linearizability tells: it can be checked key by key.

@@ -139,6 +139,10 @@ impl Prepared<'_> {
         });
         let stored =
             StoredResults.says("a write stored the value that it returned, not the one that it was called with");
+        let absence = self.guessed_absence().map(|guess| {
+            UnknownStart.says(format!("an absent key reads as {guess}; the model option `initial` sets that"))
+        });
+        let starts = starts.chain(absence);
         let order = Caveat::of_model_name(self.query.model);
         starts.chain(refused).chain(self.recorded.readings.stores_results.then_some(stored)).chain(order).collect()
     }

@@ -4,7 +4,7 @@ use crate::HistoryMapping;
 use crate::options::history::Meaning;
 use crate::stream::at::At;
 use crate::syntax::records::SAMPLE;
-use crate::syntax::table::{Header, TableRows};
+use crate::syntax::table::{Header, TableForm, TableRows, headerless_width};
 use crate::text::dates::{DateStyle, LocalDate};
 use crate::text::names::{field, plain_name, words_of};
 use crate::text::times::{TimeUnit, instant, magnitude, moment};
@@ -102,9 +102,10 @@ pub(crate) struct ColumnNames {
 }
 
 impl ColumnNames {
-    pub(crate) fn numbered(head: &[u8], width: usize) -> Option<Self> {
+    pub(crate) fn numbered(head: &[u8], has_spaces: bool) -> Option<Self> {
+        let width = headerless_width(head, has_spaces)?;
         let names: Vec<String> = (1..=width).map(|number| format!("column_{number}")).collect();
-        let header = Header::given(head, &names)?;
+        let header = Header::given(head, TableForm { columns: &names, is_ragged: true, has_spaces })?;
         let rows = TableRows::new(header.table(head), &header, At::START).ok()?.first(SAMPLE);
 
         let mut columns = Vec::new();

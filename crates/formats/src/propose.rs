@@ -15,12 +15,15 @@ use std::io;
 use std::io::Read;
 use std::path::Path;
 
+const REVIEW: &str = "# To do: the table has no header, so these names are guesses from its values. Correct them";
+
 /// The section for a file, with comments on what is left to do.
 #[doc(hidden)]
 pub fn proposed_mapping(path: &Path) -> Result<String, String> {
     let records = match beginning(path).map_err(|error| error.to_string())? {
         Beginning::Records(records) => records,
         Beginning::Headerless { head, advice } => return proposed_columns(&head).ok_or(advice),
+        Beginning::Spaced { section } => return Ok(section),
     };
     if records.is_empty() {
         return Err("expected a history or spans in JSON, CSV or Parquet; other formats need no mapping, and `causet check --unknown-fields deny` names their further fields".to_owned());
@@ -68,8 +71,7 @@ fn is_trace(record: &Value) -> bool {
 
 /// The section for CSV without a header; `None` if its values resemble neither spans nor operations.
 fn proposed_columns(head: &[u8]) -> Option<String> {
-    const REVIEW: &str = "# To do: the table has no header, so these names are guesses from its values. Correct them";
-    let columns = ColumnNames::numbered(head, table::headerless_width(head)?)?;
+    let columns = ColumnNames::numbered(head, false)?;
 
     if let Some(spans) = columns.clone().for_spans() {
         let section = proposed(&csv::sample(head, &spans.names, &is_span)).unwrap_or_else(|| {
@@ -79,7 +81,16 @@ fn proposed_columns(head: &[u8]) -> Option<String> {
         return Some(format!("{REVIEW}.\n{}{section}", spans.legend()));
     }
 
-    // With the key and the value swapped, a violated history may hold. So a person has to confirm the names.
+    proposed_history_columns(columns)
+}
+
+/// The section for a history without a header whose columns are separated by spaces.
+fn proposed_for_spaces(head: &[u8]) -> Option<String> {
+    Some(proposed_history_columns(ColumnNames::numbered(head, true)?)? + "separator = \"spaces\"\n")
+}
+
+/// With the key and the value swapped, a violated history may hold. So a person has to confirm the names.
+fn proposed_history_columns(columns: ColumnNames) -> Option<String> {
     let history = columns.for_history()?;
     Some(format!(
         "{REVIEW}, and uncomment `columns`.\n{}[history]\n# columns = {:?}\n",
@@ -98,6 +109,7 @@ fn largest_list(document: &Value) -> Option<&[Value]> {
 enum Beginning {
     Records(Vec<Value>),
     Headerless { head: Vec<u8>, advice: String },
+    Spaced { section: String },
 }
 
 fn beginning(path: &Path) -> io::Result<Beginning> {
@@ -135,8 +147,13 @@ fn beginning(path: &Path) -> io::Result<Beginning> {
         return Ok(Beginning::Records(found));
     }
 
-    match table::missing_header(&head).filter(|_| crate::recognise(&head).is_none()) {
-        Some(advice) => Ok(Beginning::Headerless { head, advice }),
-        None => Ok(Beginning::Records(csv::sample(&head, &[], &|row| is_operation(row) || is_span(row)))),
+    if crate::recognise(&head).is_none() {
+        if let Some(advice) = table::missing_header(&head) {
+            return Ok(Beginning::Headerless { head, advice });
+        }
+        if let Some(section) = proposed_for_spaces(&head) {
+            return Ok(Beginning::Spaced { section });
+        }
     }
+    Ok(Beginning::Records(csv::sample(&head, &[], &|row| is_operation(row) || is_span(row))))
 }

@@ -40,7 +40,8 @@ pub(super) struct Teller<'c> {
 
 pub(super) fn tell<'c>(clues: &'c Clues<'c>, ending: &Ending<'c>, blame: &Blame<'c>, notes: &'c Sidenotes) -> Why {
     let (execution, teller) = (clues.execution, Teller { clues, execution: clues.execution, notes });
-    let has_times = execution.basis > WhyBasis::History || clues.history.time_ns(clues.wrong.operation).is_some();
+    let has_times =
+        execution.basis > WhyBasis::History || clues.history.stated_time_ns(clues.wrong.operation).is_some();
     let mut lines = teller.lines(ending, blame);
     lines.truncate(Why::MAX_STEPS - 1);
     lines.order_by_number(|line| (line.time, line.event));
@@ -521,7 +522,8 @@ impl Teller<'_> {
                 }
             }
             (_, _, Some(obstacle), _) => {
-                let ret = interval(history, obstacle).1.filter(|_| history.time_ns(obstacle).is_some());
+                let has_unit = self.execution.basis > WhyBasis::History || !history.unstated().time_unit;
+                let ret = interval(history, obstacle).1.filter(|_| has_unit && history.time_ns(obstacle).is_some());
                 let gap = ret.map(|ret| interval(history, anomaly.wrong).0 - ret).filter(|gap| *gap > 0);
                 let gap = gap.map_or_else(String::new, |gap| format!(" {}", time_span(gap)));
                 let verdict =

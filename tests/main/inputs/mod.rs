@@ -1,6 +1,7 @@
 //! Files as tools, terminals and people write them give the result of a clean file, or a message that names the cause.
 
 pub(crate) mod archives;
+mod as_saved;
 #[cfg(feature = "backends")]
 mod backend_server;
 #[cfg(feature = "backends")]

@@ -315,7 +315,7 @@ impl Violated<'_> {
 
     /// "CLAIM, but put 2 had completed 3 ms earlier". The claim is about the later operation.
     fn missed(&self, claim: String, earlier: u32, later: u32) -> Sentence {
-        let times = self.history.time_ns(earlier as usize).zip(self.history.time_ns(later as usize));
+        let times = self.history.stated_time_ns(earlier as usize).zip(self.history.stated_time_ns(later as usize));
         let gap = times.map(|((_, ret), (call, _))| call.saturating_sub(ret)).filter(|&gap| gap > 0);
         let gap = gap.map(|gap| duration(gap).replace(".00 ", " ").replace(".0 ", " ") + " ");
         Sentence::about(later, claim)

@@ -69,8 +69,14 @@ impl Assembly {
     }
 
     /// Only for JSON: in a table, an empty cell is the way to write null. In a struct, a zero is.
-    pub(super) fn note_omitted_results(&self, source: &mut Source) {
+    fn note_omitted_results(&self, source: &mut Source) {
         source.omitted_result = self.tables.omitted.doubt(source.options()).filter(|_| !self.mapper.has_structs());
+    }
+
+    pub(super) fn finish_json(mut self, source: &mut Source, into: &mut Reading) {
+        self.note_omitted_results(source);
+        self.mapper.has_json_events = self.tables.last_event.is_some();
+        self.finish(source, into);
     }
 
     pub(crate) fn finish(mut self, source: &mut Source, into: &mut Reading) {

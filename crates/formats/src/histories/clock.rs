@@ -25,6 +25,8 @@ const LONGEST_WITHOUT_DATES: i64 = 10 * 3600 * 1_000_000_000;
 pub(super) struct Clock {
     /// Whether the first time was a date.
     has_dates: Option<bool>,
+    /// Whether the mapping or the name of a field states the unit of times.
+    has_stated_unit: bool,
     /// The earliest and the latest time without a date.
     times_of_day: Option<[i64; 2]>,
     /// Whether only the calls show their unit, by a fraction: durations beside seconds are often milliseconds.
@@ -49,7 +51,17 @@ impl Clock {
             numbers.peek().is_some() && numbers.all(|number| number.fract() == 0.0)
         };
         let is_bare = is_guessed && duration_unit(mapping).is_none();
-        Self { has_bare_durations: is_bare && mapping.duration.as_ref().is_some_and(is_whole), ..Self::default() }
+        let mut paths = [&mapping.time, &mapping.call, &mapping.ret].into_iter().flatten();
+        Self {
+            has_stated_unit: configured.time_unit.is_some() || paths.any(|path| stated_unit(path).is_some()),
+            has_bare_durations: is_bare && mapping.duration.as_ref().is_some_and(is_whole),
+            ..Self::default()
+        }
+    }
+
+    /// Whether the times that were read have a unit that is no guess.
+    pub(super) fn knows_unit(&self) -> bool {
+        self.has_stated_unit || self.has_dates == Some(true)
     }
 
     pub(super) fn read(

@@ -6,7 +6,7 @@ use crate::options::history::Fractions;
 use crate::stream::at::At;
 use crate::syntax::records::SAMPLE;
 use crate::syntax::table;
-use crate::syntax::table::{Header, TableRows};
+use crate::syntax::table::{Header, TableForm, TableRows};
 use crate::text::names::fields;
 use crate::{Format, HistoryMapping, Layout, Reading, Source};
 use causet_checkers::history::Value;
@@ -24,15 +24,19 @@ fn recognises(head: &[u8]) -> bool {
 
 /// Whether a table has the columns that a mapping names.
 pub(crate) fn is_described(head: &[u8], mapping: &HistoryMapping) -> bool {
-    Header::find(head, &|columns| mapping.describes(columns)).is_some()
-        || Header::given(head, &mapping.columns).is_some() && crate::recognise(head).is_none()
+    let form = mapping.table_form();
+    let needs_spaces = || Header::find_in(head, form, &is_operation).is_some() && crate::recognise(head).is_none();
+    Header::find_in(head, form, &|columns| mapping.describes(columns)).is_some()
+        || form.has_spaces && needs_spaces()
+        || Header::given(head, form).is_some() && crate::recognise(head).is_none()
 }
 
 /// The first rows of a table, with any columns. `columns` are for a table without a header.
 pub(crate) fn sample(head: &[u8], columns: &[String], is_known: &dyn Fn(&Value) -> bool) -> Vec<Value> {
-    let Some(header) = Header::given(head, columns)
-        .or_else(|| Header::find(head, is_known))
-        .or_else(|| Header::find(head, &|row| fields(row).count() > 2))
+    let form = TableForm { columns, is_ragged: true, has_spaces: false };
+    let Some(header) = Header::given(head, form)
+        .or_else(|| Header::find_in(head, form, is_known))
+        .or_else(|| Header::find_in(head, form, &|row| fields(row).count() > 2))
         .or_else(|| Header::find(head, &|row| fields(row).count() == 2).filter(|_| head.contains(&b'{')))
     else {
         return Vec::new();
@@ -148,7 +152,7 @@ impl<'a> Cells<'a> {
 fn read(source: &mut Source, into: &mut Reading) -> io::Result<()> {
     let mapping = source.options().mapping.clone();
     let Some((header, table)) =
-        table::open(source, &mapping.columns, &|columns| is_operation(columns) || mapping.describes(columns))?
+        table::open(source, mapping.table_form(), &|columns| is_operation(columns) || mapping.describes(columns))?
     else {
         into.skipped.push(source.at(), "expected a header with the columns process, f, and call or type");
         return Ok(());

@@ -1,8 +1,10 @@
 //! `jepsen-log`: operations as printed by Jepsen, `4  :invoke  :cas  [3 1]`, alone or in its log.
 //!
-//! An operation is recognized by its fields (process, type, name), regardless of the logger's prefix. Other log lines
-//! with a log level are counted and ignored, including their continuation lines (stack traces). All remaining lines are
-//! reported, because they may be damaged operations.
+//! In a log of Jepsen, only the lines of its operation logger are operations. The entries of other loggers are counted and
+//! ignored, whatever they print, and so are their continuation lines (stack traces). All remaining lines are reported,
+//! because they may be damaged operations.
+//!
+//! If the operations have another prefix or none, only their fields (process, type, name) tell them from the rest.
 
 use super::cells::brief;
 use super::events::{Event, Events};
@@ -35,6 +37,7 @@ fn read(source: &mut Source, into: &mut Reading) -> io::Result<()> {
     let mut keywords = Strings::default();
     let mut lines = Lines::new(source);
     let (mut may_continue, mut printed) = (false, Depth::default());
+    let mut logger = OperationLogger::NotSeen;
     while let Some(piece) = lines.next()? {
         let (at, bytes) = match piece {
             Piece::Lines { at, bytes } => (at, bytes),
@@ -45,7 +48,10 @@ fn read(source: &mut Source, into: &mut Reading) -> io::Result<()> {
         };
         let begin = at.byte;
         for (at, line) in each_line(at, bytes) {
-            let (said, continues) = read_line(at, line, may_continue, &mut keywords);
+            let (said, continues) = match logger.may_have_written(line, may_continue) {
+                true => read_line(at, line, may_continue, &mut keywords),
+                false => (Said::Other, true),
+            };
             // A map that a message prints, such as the test or its results, has lines that look like broken operations.
             let is_in_map = printed.is_open()
                 && line.starts_with(b" ")
@@ -73,6 +79,30 @@ fn read(source: &mut Source, into: &mut Reading) -> io::Result<()> {
     }
     events.finish(into);
     Ok(())
+}
+
+/// Who writes the operations of a file.
+#[derive(Clone, Copy, PartialEq, Eq)]
+enum OperationLogger {
+    /// The test is still being set up.
+    NotSeen,
+    Jepsen,
+    /// A logger of another name, or none, as in `history.txt`.
+    Other,
+}
+
+impl OperationLogger {
+    /// Whether a line may be an operation, intact or not. The first operation shows who writes them.
+    fn may_have_written(&mut self, line: &[u8], continues: bool) -> bool {
+        let is_of_jepsen = after_logger(line).is_some();
+        if *self != Self::Jepsen && Columns::of(line).is_some_and(|columns| columns.is_of_client()) {
+            *self = if is_of_jepsen { Self::Jepsen } else { Self::Other };
+        }
+
+        // A crash leaves zeros in place of any lines.
+        let is_of_another = !is_of_jepsen && (continues || has_level(line)) && !line.contains(&0);
+        *self == Self::Other || !is_of_another
+    }
 }
 
 enum Said {
@@ -127,6 +157,11 @@ impl<'a> Columns<'a> {
         let keyword = self.process.starts_with(b":") && !others.contains(&self.process);
         (number || keyword) && matches!(self.rest.trim_ascii_start().first(), Some(b':' | b'"'))
     }
+
+    /// Whether it is an operation of a client. The events of a nemesis look like the keywords of any printed map.
+    fn is_of_client(&self) -> bool {
+        self.is_operation() && (self.kind == Kind::Invoke || !self.process.starts_with(b":"))
+    }
 }
 
 fn last_word(text: &[u8]) -> &[u8] {
@@ -160,12 +195,16 @@ fn read_line(at: At, line: &[u8], continues: bool, keywords: &mut Strings) -> (S
     (Said::Bad(at, reason.into()), false)
 }
 
+/// Whether a line begins an entry of the log.
+fn has_level(line: &[u8]) -> bool {
+    const LEVELS: [&[u8]; 7] = [b"TRACE", b"DEBUG", b"INFO", b"WARN", b"ERROR", b"FATAL", b"SEVERE"];
+    let words = line.split(|byte| byte.is_ascii_whitespace()).filter(|word| !word.is_empty());
+    words.take(5).any(|word| LEVELS.contains(&word))
+}
+
 /// Whether a line has a log level and is not a damaged operation.
 fn is_log_line(line: &[u8]) -> bool {
-    const LEVELS: [&[u8]; 7] = [b"TRACE", b"DEBUG", b"INFO", b"WARN", b"ERROR", b"FATAL", b"SEVERE"];
-    let mut words = line.split(|byte| byte.is_ascii_whitespace()).filter(|word| !word.is_empty());
-    let level = words.by_ref().take(5).any(|word| LEVELS.contains(&word));
-    level
+    has_level(line)
         && !has_operation_words(line)
         && !after_logger(line).is_some_and(|message| {
             let first = message.split(|byte| byte.is_ascii_whitespace()).next().unwrap_or_default();
@@ -173,10 +212,15 @@ fn is_log_line(line: &[u8]) -> bool {
         })
 }
 
-/// The message of the operation logger in this line.
+/// The message of Jepsen's operation logger in this line.
 fn after_logger(line: &[u8]) -> Option<&[u8]> {
-    let name = memchr::memmem::find(line, b"jepsen.util")?;
-    let rest = &line[name + b"jepsen.util".len()..];
+    /// The namespace that logs operations, in older and in newer releases.
+    const LOGGERS: [&[u8]; 2] = [b"jepsen.util", b"jepsen.print"];
+
+    // The frames of a stack trace go on with `$` or `/`, and other namespaces with a dot or a dash.
+    let is_whole_name = |rest: &&[u8]| matches!(rest, [] | [b' ' | b'\t' | b':' | b']', ..]);
+    let mut rests = LOGGERS.iter().filter_map(|name| Some(&line[memchr::memmem::find(line, name)? + name.len()..]));
+    let rest = rests.find(is_whole_name)?;
     Some(rest.trim_ascii_start().strip_prefix(b"-").or(rest.strip_prefix(b":")).unwrap_or(rest).trim_ascii_start())
 }
 
@@ -289,9 +333,36 @@ mod tests {
                     INFO  jepsen.util - 2\t:fail\t:read\tnil\tjava.net.SocketException: closed\n\tmore of it\n\
                     INFO  jepsen.util - :nemesis\t:info\t:start\t\"Cut off {:n5 #{:n3}}\"\nINFO  jepsen.core - nothing :ok here\n";
         let (history, skipped, ignored) = read(&FORMAT, text);
-        assert_eq!((history.len(), history.failed(), ignored.nemesis, ignored.logs), (0, 1, 1, 5));
+        assert_eq!((history.len(), history.failed(), ignored.nemesis, ignored.logs), (0, 1, 1, 6));
+        assert_eq!(skipped.first(), []);
+
+        let (_, skipped, _) = read(&FORMAT, text.replace("jepsen.util", "demo.worker"));
         let skips: Vec<_> = skipped.first().iter().map(|skip| skip.position.as_str()).collect();
-        assert_eq!(skips, ["line 9, byte 322"], "a type without a process may be an operation's: {skipped:?}");
+        assert_eq!(skips, ["line 9, byte 322"], "without Jepsen's logger, it may be an operation: {skipped:?}");
+    }
+
+    #[test]
+    fn only_the_operation_logger_has_operations() {
+        let others = [
+            "INFO [main] demo.client: 7 :invoke :write 9\n",
+            "INFO [main] demo.members: changed:\n[{:type :info,\n  :f :grow}]\n",
+            "WARN [main] demo.client: closing\njava.io.IOException\n\tat jepsen.util$real_pmap.invoke(util.clj:70)\n",
+            "INFO [main] jepsen.core: the prefix was\n7\t:invoke\t:write\t9\n12 more\n",
+        ];
+        for logger in ["jepsen.util", "jepsen.print"] {
+            let own = |message: &str| format!("INFO [jepsen worker 0] {logger}: {message}\n");
+            let setup = others[1..3].concat();
+            for other in others {
+                let text = [&*setup, &own("0\t:invoke\t:write\t1"), other, &own("0\t:ok\t:write\t1"), other].concat();
+                let (history, skipped, _) = read(&FORMAT, &text);
+                assert_eq!(skipped.first(), [], "{text}");
+                assert_eq!(shown(&history), ["0 write 1 -> null [1..2]"], "{text}");
+
+                for damage in [own("0\t:o"), own("0"), own(""), "\0\0\n".to_owned()] {
+                    assert_eq!(read(&FORMAT, text.clone() + &damage).1.total(), 1, "{text}{damage}");
+                }
+            }
+        }
     }
 
     #[test]

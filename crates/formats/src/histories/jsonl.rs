@@ -107,8 +107,7 @@ fn read(source: &mut Source, into: &mut Reading) -> io::Result<()> {
         }
     }
     source.hits = hits;
-    assembly.note_omitted_results(source);
-    assembly.finish(source, into);
+    assembly.finish_json(source, into);
     Ok(())
 }
 

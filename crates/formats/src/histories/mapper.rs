@@ -41,6 +41,8 @@ pub(super) struct Mapper {
     /// By function: the first record that only the default of `process` has given to the nemesis.
     markers: BTreeMap<String, At>,
     clock: Clock,
+    /// Whether the records are events in JSON.
+    pub(super) has_json_events: bool,
     /// The first word of an unknown outcome that the recorder may mean as a failure.
     doubtful: Option<String>,
     reads_empty_text: bool,
@@ -88,6 +90,7 @@ impl Mapper {
             pending: PendingCalls::default(),
             markers: BTreeMap::new(),
             clock,
+            has_json_events: false,
             doubtful: None,
             reads_empty_text: false,
             roles,
@@ -491,6 +494,9 @@ impl Mapper {
             into.history.set_initial(Value::str(""));
         }
         self.clock.report(into);
+        // The format defines the unit of an event's `time`, unless that had to be guessed from its fraction.
+        let has_own_time = mapping.time.as_deref().is_none_or(|path| path == "time") && mapping.time_unit.is_none();
+        into.history.unstated_mut().time_unit = !(self.clock.knows_unit() || self.has_json_events && has_own_time);
         for (function, at) in self.markers {
             if into.history.has_function(&function) || is_observation(&function) {
                 into.skipped.push(at, format!("`{function}` is an operation and no marker, but has no process"));

@@ -1,7 +1,8 @@
 //! `porcupine-kv`: the key-value histories of Porcupine's test suite.
 //!
 //! The format resembles Jepsen's operation maps, with a separate field for the key. Reading an absent key returns "",
-//! not null, so the reader sets [`History::initial`]. Other tests write the same maps for stores that return nil instead.
+//! not null, so the reader sets [`History::initial`]. Other tests write the same maps for stores that return nil instead,
+//! so it is marked as a guess.
 //!
 //! [`History::initial`]: causet_checkers::history::History::initial
 
@@ -24,23 +25,49 @@ fn recognises(head: &[u8]) -> bool {
 }
 
 fn read(source: &mut Source, into: &mut Reading) -> io::Result<()> {
-    let [has_read_nil, has_read_empty] = [false; 2].map(AtomicBool::new);
+    let signs = SignsOfAbsence::default();
     let check = |event: Event| {
         if event.key.is_none() && matches!(event.kind, Kind::Invoke | Kind::Ok) {
             return Err("expected an operation with a `:key`".to_owned());
         }
-        if matches!(event.kind, Kind::Ok) && event.function.as_deref() == Some("get") {
-            has_read_nil.fetch_or(event.value.is_nil(), Ordering::Relaxed);
-            has_read_empty.fetch_or(event.value.as_str() == Some(""), Ordering::Relaxed);
-        }
+        signs.see(&event);
         Ok(event)
     };
     read_operations(source, KeyMode::None, check, into)?;
 
     // Either way the store starts empty, so a value that nobody wrote is a violation.
-    let absent_is_nil = has_read_nil.into_inner() && !has_read_empty.into_inner();
-    into.history.set_initial(if absent_is_nil { Value::Nil } else { Value::str("") });
+    into.history.set_initial(signs.guess());
+    into.history.unstated_mut().absent_value = true;
     Ok(())
+}
+
+/// What the events suggest about the value of an absent key.
+#[derive(Default)]
+struct SignsOfAbsence {
+    has_found_nil: AtomicBool,
+    has_found_empty: AtomicBool,
+    has_written_empty: AtomicBool,
+}
+
+impl SignsOfAbsence {
+    fn see(&self, event: &Event) {
+        let (found, written) = match (event.kind, event.function.as_deref()) {
+            (Kind::Ok, Some("get")) => (Some(&event.value), None),
+            (Kind::Invoke, Some("put" | "append")) => (None, Some(&event.value)),
+            (Kind::Invoke, Some("cas")) => event.value.as_pair().unzip(),
+            _ => return,
+        };
+
+        let is_empty = |value: &Value| value.as_str() == Some("");
+        self.has_found_nil.fetch_or(found.is_some_and(Value::is_nil), Ordering::Relaxed);
+        self.has_found_empty.fetch_or(found.is_some_and(is_empty), Ordering::Relaxed);
+        self.has_written_empty.fetch_or(written.is_some_and(is_empty), Ordering::Relaxed);
+    }
+
+    fn guess(self) -> Value {
+        let shows_empty = self.has_found_empty.into_inner() && !self.has_written_empty.into_inner();
+        if self.has_found_nil.into_inner() && !shows_empty { Value::Nil } else { Value::str("") }
+    }
 }
 
 #[cfg(test)]

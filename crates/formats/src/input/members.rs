@@ -5,7 +5,7 @@
 
 use super::etcd_report::{self, Clients};
 use super::jepsen_run::{self, JepsenRun, RunFiles};
-use super::{HIDDEN, Loaded, Loading, Naming, ignore, load_source, rotation};
+use super::{HIDDEN, InputPlace, Loaded, Loading, Naming, ignore, load_source, rotation};
 use crate::histories::etcd;
 use crate::outcome::{EMPTY_FOLDER, InputAccount, InputError, InputState};
 use crate::stream::archive::Members;
@@ -17,6 +17,10 @@ use std::sync::{Arc, Mutex, PoisonError};
 
 /// Archives in archives, such as a tarball in a CI artifact.
 pub(super) const MAX_DEPTH: usize = 4;
+
+/// After so many members, those of a file are counted before any more are read. Counting costs far less than reading, but
+/// it unpacks the archive again, which a few large members should not pay for.
+const COUNT_AFTER_MEMBERS: usize = 1000;
 
 /// What stays the same for all members.
 struct Unpacking<'a> {
@@ -32,21 +36,45 @@ struct Unpacking<'a> {
     reports: BTreeMap<PathBuf, Clients>,
     /// The number of members that went into those.
     clients: usize,
+    /// The file of the archive, until its members have been counted. A pipe can't be opened again.
+    uncounted: Option<&'a Path>,
+    has_too_many_members: bool,
 }
 
-/// Loads an archive of this name.
+/// Loads the archive that was opened at a place.
 pub(super) fn load(
-    name: &str,
+    place: &InputPlace,
     members: Members,
     mut model: Source,
     how: &Loading<'_>,
     reading: &mut Reading,
 ) -> (Vec<Loaded>, Vec<InputError>) {
+    let name = &*place.name();
+    let uncounted = match place {
+        InputPlace::File { path, .. } if path.is_file() => Some(path.as_path()),
+        _ => None,
+    };
     let watch = Arc::new(Mutex::new(model.take_watch()));
     let (loaded, errors, settings, reports) = Default::default();
-    let mut all = Unpacking { how, model, watch, loaded, errors, settings, reports, clients: 0 };
+    let mut all = Unpacking {
+        how,
+        model,
+        watch,
+        loaded,
+        errors,
+        settings,
+        reports,
+        clients: 0,
+        uncounted,
+        has_too_many_members: false,
+    };
     let unpacked = all.archive(name, members, 1, reading);
     etcd_report::add_all(std::mem::take(&mut all.reports), (&mut all.loaded, &all.errors), reading);
+    if all.has_too_many_members {
+        // The spans are in the store already, so they keep their accounts.
+        all.loaded.retain(|loaded| loaded.account.spans > 0);
+        all.errors.clear();
+    }
     if let Err(message) = unpacked {
         // A checksum at the end of a compressed stream does not say which member is damaged.
         for loaded in all.loaded.iter_mut().filter(|loaded| loaded.account.operations > 0) {
@@ -72,7 +100,8 @@ impl Unpacking<'_> {
         for member in members {
             let member = member?;
             let most = self.model.options().limits.members;
-            if (self.loaded.len() + self.errors.len() + self.clients) as u64 >= most {
+            self.has_too_many_members = self.exceeds(most);
+            if self.has_too_many_members {
                 return Err(format!(
                     "the archive has more than {most} members; --input-limit members=N raises the limit"
                 ));
@@ -101,6 +130,20 @@ impl Unpacking<'_> {
             }
         }
         Ok(())
+    }
+
+    /// Whether the archive is known to have more members than `most`, given that a further one has begun.
+    fn exceeds(&mut self, most: u64) -> bool {
+        let seen = self.loaded.len() + self.errors.len() + self.clients;
+        if seen as u64 >= most {
+            return true;
+        }
+
+        let Some(path) = self.uncounted.take_if(|_| seen >= COUNT_AFTER_MEMBERS) else { return false };
+        // Errors are reported when the reading reaches them.
+        let opened = Source::open(path).and_then(|file| file.with_options(Arc::clone(self.how.options)).open_archive());
+        let Ok(Some(members)) = opened else { return false };
+        members.map_while(Result::ok).take_while(|_| may_go_on(&self.watch, 0)).nth(most as usize).is_some()
     }
 
     /// The rule that ignores a member, or a folder that it is in.

@@ -240,7 +240,7 @@ pub fn load_all(
     match open_place(place, rest, stream, how, reading, watch) {
         Ok(Opened::Nothing) => Default::default(),
         Ok(Opened::File(loaded)) => (vec![loaded.with_history(reading)], Vec::new()),
-        Ok(Opened::Archive(members, source)) => members::load(&place.name(), members, *source, how, reading),
+        Ok(Opened::Archive(members, source)) => members::load(place, members, *source, how, reading),
         Err(error) => (Vec::new(), vec![error]),
     }
 }

@@ -1,7 +1,7 @@
 //! The message for an input of unknown format: what it resembles, and where it departs from that.
 
 use crate::ReadOptions;
-use crate::syntax::table::{missing_header, uneven_first_row};
+use crate::syntax::table::{TableForm, missing_header, uneven_first_row};
 use crate::traces::closest::closest;
 use memchr::memmem;
 use regex::bytes::Regex;
@@ -33,8 +33,8 @@ pub(super) fn diagnosis(head: &[u8], expects_traces: bool) -> Option<String> {
 }
 
 pub(super) fn message(head: &[u8], options: &ReadOptions) -> String {
-    let widths = [options.spans.columns.len(), options.mapping.columns.len()];
-    if let Some(error) = widths.into_iter().find_map(|columns| uneven_first_row(head, columns)) {
+    let forms = [TableForm::whole_rows(&options.spans.columns), options.mapping.table_form()];
+    if let Some(error) = forms.into_iter().find_map(|form| uneven_first_row(head, form)) {
         return error;
     }
 

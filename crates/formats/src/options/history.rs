@@ -1,5 +1,6 @@
 //! `[history]` in causet.toml: the names and words that a recorder uses. What it omits is inferred (`infer.rs`).
 
+use crate::syntax::table::TableForm;
 use crate::text::dates::DateStyle;
 use crate::text::embedded;
 use crate::text::names::{field, same_name};
@@ -17,6 +18,7 @@ pub struct HistoryMapping {
     /// The names of the columns of CSV without a header.
     #[serde(skip_serializing_if = "Vec::is_empty")]
     pub(crate) columns: Vec<String>,
+    pub(crate) separator: Option<ColumnSeparator>,
     pub(crate) process: Option<OneOrMore>,
     /// The words in several fields make one name, with spaces between them.
     pub(crate) f: Option<OneOrMore>,
@@ -90,6 +92,13 @@ pub(crate) enum EventOrder {
 pub(crate) enum DecimalMark {
     Point = b'.',
     Comma = b',',
+}
+
+/// A separator of columns that is not recognized by itself, because cells may contain it too.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Deserialize, Serialize)]
+#[serde(rename_all = "kebab-case")]
+pub(crate) enum ColumnSeparator {
+    Spaces,
 }
 
 /// The lowest version of a key that exists: 0 or 1.
@@ -296,6 +305,15 @@ impl HistoryMapping {
     pub fn to_toml(&self) -> String {
         let section = BTreeMap::from([("history", self)]);
         if *self == Self::default() { String::new() } else { toml::to_string(&section).unwrap_or_default() }
+    }
+
+    /// Programs that print a history often omit the cell of a value that an event does not have.
+    pub(crate) fn table_form(&self) -> TableForm<'_> {
+        TableForm {
+            columns: &self.columns,
+            is_ragged: true,
+            has_spaces: self.separator == Some(ColumnSeparator::Spaces),
+        }
     }
 
     /// Whether complete operations have the time of their return and a duration, and no time of their call.

@@ -14,4 +14,5 @@ pub(super) mod parquet_rows;
 pub(super) mod records;
 pub(super) mod strings;
 pub(super) mod table;
+mod table_text;
 pub(super) mod values;

@@ -2,7 +2,8 @@
 //! numbers with a decimal comma or thousands separators. Each row becomes a record, like an object in JSON.
 
 use super::literal;
-use super::records::Found;
+use super::records::{Found, SAMPLE};
+use super::table_text::{SPACES, TableText, with_spaces_separated};
 use crate::stream::at::{At, BOM};
 use crate::stream::lines::is_comment;
 use crate::text::dates::{DateStyle, LocalDate, serial_date};
@@ -18,11 +19,40 @@ use std::sync::LazyLock;
 const SEPARATORS: [u8; 4] = *b",;\t|";
 const MAX_TITLE_LINES: usize = 30;
 
+/// A row of a history has at least a process, a name, and a type or a time.
+const MIN_CELLS: usize = 3;
+
+/// What the kind of a table and its mapping say about how it is written.
+#[derive(Clone, Copy, Default)]
+pub(crate) struct TableForm<'a> {
+    /// The names of the columns, if it has no header.
+    pub(crate) columns: &'a [String],
+    /// Whether a row that ends with a line break may omit its trailing empty cells.
+    pub(crate) is_ragged: bool,
+    /// Whether runs of spaces separate its columns.
+    pub(crate) has_spaces: bool,
+}
+
+impl<'a> TableForm<'a> {
+    /// A table in which each row has all its cells.
+    pub(crate) fn whole_rows(columns: &'a [String]) -> Self {
+        Self { columns, ..Self::default() }
+    }
+
+    /// Searches a text with the separators that it may have. The usual ones remain, because a project may have other tables too.
+    fn each_separation<T>(self, head: &[u8], search: impl Fn(&[u8], &[u8]) -> Option<T>) -> Option<T> {
+        let by_spaces = if self.has_spaces { search(&with_spaces_separated(head), &[SPACES]) } else { None };
+        by_spaces.or_else(|| search(head, &SEPARATORS))
+    }
+}
+
 /// Where the table in a text begins, and how it is written.
 pub(crate) struct Header {
     /// The number of bytes above the header.
     start: usize,
     separator: u8,
+    /// See [`TableForm::is_ragged`].
+    is_ragged: bool,
     /// The character before a fraction, if the first rows show it.
     decimal_mark: Option<char>,
     /// How dates are written, if the first rows show it.
@@ -46,43 +76,62 @@ fn text(cell: &[u8]) -> String {
 impl Header {
     /// Finds the first line whose cells are the names of a kind of table. `is_header` gets them as a record.
     pub(crate) fn find(head: &[u8], is_header: &dyn Fn(&Value) -> bool) -> Option<Self> {
-        let mut start = if head.starts_with(BOM) { BOM.len() } else { 0 };
-        for line in head[start..].split_inclusive(|byte| *byte == b'\n').take(MAX_TITLE_LINES) {
-            let is_data = matches!(line.trim_ascii_start().first(), Some(b'{' | b'[')) || line.contains(&0);
-            for separator in SEPARATORS.into_iter().filter(|separator| !is_data && line.contains(separator)) {
-                let Some(Ok(cells)) = reader(line, separator).byte_records().next() else { continue };
-                let names = cells.iter().map(|cell| (Value::str(&text(cell)), Value::Nil));
-                if cells.iter().all(|cell| cell.len() < 100) && is_header(&Value::Map(names.collect())) {
-                    let decimal_mark = decimal_mark(&head[start..], separator);
-                    let dates = date_style(&head[start..], separator);
-                    return Some(Self { start, separator, decimal_mark, dates, given_names: None });
-                }
-            }
-            start += line.len();
-        }
-        None
+        Self::find_in(head, TableForm::default(), is_header)
     }
 
-    /// The header that a mapping supplies, if the first row has a cell for each of its columns. A row without any digit has no
-    /// time and no id, so it is the header of some other table.
-    pub(crate) fn given(head: &[u8], columns: &[String]) -> Option<Self> {
-        let text = head.strip_prefix(BOM).unwrap_or(head);
-        if columns.is_empty() || begins_with_json(text) {
+    /// [`Header::find`] for a table of this form.
+    pub(crate) fn find_in(head: &[u8], form: TableForm<'_>, is_header: &dyn Fn(&Value) -> bool) -> Option<Self> {
+        form.each_separation(head, |head, separators| {
+            let mut start = if head.starts_with(BOM) { BOM.len() } else { 0 };
+            for line in head[start..].split_inclusive(|byte| *byte == b'\n').take(MAX_TITLE_LINES) {
+                let is_data = begins_with_json(line) || line.contains(&0);
+                for &separator in separators.iter().filter(|separator| !is_data && line.contains(separator)) {
+                    let Some(Ok(cells)) = reader(line, separator).byte_records().next() else { continue };
+                    let names = cells.iter().map(|cell| (Value::str(&text(cell)), Value::Nil));
+                    if cells.iter().all(|cell| cell.len() < 100) && is_header(&Value::Map(names.collect())) {
+                        return Some(Self::at(head, start, separator, form));
+                    }
+                }
+                start += line.len();
+            }
+            None
+        })
+    }
+
+    /// The header that a mapping supplies, if the first row is data and fits its columns.
+    pub(crate) fn given(head: &[u8], form: TableForm<'_>) -> Option<Self> {
+        let columns = form.columns.len();
+        if columns == 0 || begins_with_json(head.strip_prefix(BOM).unwrap_or(head)) {
             return None;
         }
 
-        let (separator, text) = SEPARATORS.into_iter().find_map(|separator| {
-            let table = below_title(text, separator, columns.len());
-            let row = first_rows(table, separator).next().filter(|_| !begins_with_json(table))?;
-            (row.len() == columns.len() && row.as_slice().iter().any(u8::is_ascii_digit)).then_some((separator, table))
+        let header = form.each_separation(head, |head, separators| {
+            let text = head.strip_prefix(BOM).unwrap_or(head);
+            separators.iter().find_map(|&separator| {
+                let table = below_title(text, separator, form);
+                let rows = Vec::from_iter(rows_of(table, separator).take(SAMPLE));
+                let first = rows.first().filter(|_| !begins_with_json(table))?;
+
+                // Some row must be whole, or else any narrower table would fit.
+                let is_short = form.is_ragged && (MIN_CELLS..columns).contains(&first.len());
+                let fits = first.len() == columns || is_short && rows.iter().any(|row| row.len() == columns);
+                // A row without any digit has no time and no id, so it may be the header of some other table.
+                let is_data = first.as_slice().iter().any(u8::is_ascii_digit) || recurs(&rows);
+                (fits && is_data).then(|| Self::at(head, head.len() - table.len(), separator, form))
+            })
         })?;
-        Some(Self {
-            start: head.len() - text.len(),
+        Some(Self { given_names: Some(form.columns.iter().map(|name| Value::str(name)).collect()), ..header })
+    }
+
+    fn at(head: &[u8], start: usize, separator: u8, form: TableForm<'_>) -> Self {
+        Self {
+            start,
             separator,
-            decimal_mark: decimal_mark(text, separator),
-            dates: date_style(text, separator),
-            given_names: Some(columns.iter().map(|name| Value::str(name)).collect()),
-        })
+            is_ragged: form.is_ragged,
+            decimal_mark: decimal_mark(&head[start..], separator),
+            dates: date_style(&head[start..], separator),
+            given_names: None,
+        }
     }
 
     /// The part of the text in which it was found that begins with the header.
@@ -160,13 +209,19 @@ fn begins_with_json(text: &[u8]) -> bool {
 }
 
 /// A table without the comments, titles and empty lines above it. No header marks their end, so a line that may be a damaged
-/// row stays.
-fn below_title(text: &[u8], separator: u8, columns: usize) -> &[u8] {
+/// or a short row stays.
+fn below_title<'t>(text: &'t [u8], separator: u8, form: TableForm<'_>) -> &'t [u8] {
+    let columns = form.columns.len();
+    let begins_with_words = |cell: &[u8]| cell.contains(&b' ') && cell.first().is_some_and(u8::is_ascii_alphabetic);
+    let rows_begin_with_words = || {
+        let whole_row = rows_of(text, separator).take(SAMPLE).find(|row| row.len() == columns);
+        whole_row.is_some_and(|row| begins_with_words(&row[0]))
+    };
     let is_title = |line: &&[u8]| {
         let cells: Vec<&[u8]> = line.split(|byte| *byte == separator).map(<[u8]>::trim_ascii).collect();
         let has_one_cell = cells[1..].iter().all(|cell| cell.is_empty());
-        let begins_with_words = cells[0].contains(&b' ') && cells[0].first().is_some_and(u8::is_ascii_alphabetic);
-        let is_prose = cells.len() < columns && begins_with_words;
+        let may_be_row = || form.is_ragged && cells.len() >= MIN_CELLS && rows_begin_with_words();
+        let is_prose = cells.len() < columns && begins_with_words(cells[0]) && !may_be_row();
         let is_remark = is_comment(line) && (cells.len() != columns || line.starts_with(b"# "));
         !line.starts_with(b"{") && (has_one_cell || is_prose || is_remark)
     };
@@ -175,48 +230,73 @@ fn below_title(text: &[u8], separator: u8, columns: usize) -> &[u8] {
     &text[title.map(<[u8]>::len).sum()..]
 }
 
-fn first_rows(text: &[u8], separator: u8) -> impl Iterator<Item = ByteRecord> {
-    reader(text, separator).into_byte_records().map_while(Result::ok).take(3)
+fn rows_of(text: &[u8], separator: u8) -> impl Iterator<Item = ByteRecord> {
+    reader(text, separator).into_byte_records().map_while(Result::ok)
 }
 
-/// The number of columns of what seems to be a table without a header: its rows are equally long, and the first has a number or a
-/// date.
-pub(crate) fn headerless_width(head: &[u8]) -> Option<usize> {
+/// Whether several cells of the first row come again in their columns, as values do and names don't. One may by chance, as
+/// `error` in the column `error`.
+fn recurs(rows: &[ByteRecord]) -> bool {
+    let Some((first, others)) = rows.split_first() else { return false };
+    let comes_again = |(column, cell): &(usize, &[u8])| {
+        !cell.is_empty() && others.iter().any(|row| row != first && row.get(*column) == Some(cell))
+    };
+    first.iter().enumerate().filter(comes_again).count() > 1
+}
+
+/// The number of columns of what seems to be a table without a header: its first row has a number, a date, or values that
+/// come again.
+pub(crate) fn headerless_width(head: &[u8], has_spaces: bool) -> Option<usize> {
     let head = head.strip_prefix(BOM).unwrap_or(head);
-    let comments = head.split_inclusive(|byte| *byte == b'\n').take_while(|line| line.starts_with(b"# "));
-    let head = &head[comments.map(<[u8]>::len).sum::<usize>()..];
-    if begins_with_json(head) || head.contains(&0) {
+    if head.contains(&0) {
         return None;
     }
 
-    SEPARATORS.into_iter().find_map(|separator| {
-        let mut rows = first_rows(head, separator);
-        let first = rows.next().filter(|row| row.len() > 3)?;
-        let has_number = first.iter().map(text).any(|cell| {
-            cell.parse().is_ok_and(f64::is_finite) || instant(&cell).is_some() || local_date(&cell).is_some()
-        });
-        (has_number && rows.all(|row| row.len() == first.len())).then_some(first.len())
+    let form = TableForm { has_spaces, ..TableForm::default() };
+    let is_number = |cell: String| {
+        cell.parse().is_ok_and(f64::is_finite) || instant(&cell).is_some() || local_date(&cell).is_some()
+    };
+    form.each_separation(head, |head, separators| {
+        separators.iter().find_map(|&separator| {
+            let table = below_title(head, separator, form);
+            let rows = Vec::from_iter(rows_of(table, separator).take(SAMPLE));
+            let is_table = !begins_with_json(table) && rows.iter().take(3).all(|row| row.len() >= MIN_CELLS);
+            let is_data = rows.first()?.iter().map(text).any(is_number) || recurs(&rows);
+
+            let width = usual_width(&rows)?;
+            (is_table && is_data && width > MIN_CELLS).then_some(width)
+        })
     })
 }
 
+/// The length of the longest rows. Others may omit their last cells, but a single long one far down may be damaged.
+fn usual_width(rows: &[ByteRecord]) -> Option<usize> {
+    let is_repeated = |width: &usize| rows.iter().filter(|row| row.len() == *width).count() > 1;
+    let first_widths = rows.iter().take(3).map(ByteRecord::len);
+    rows.iter().map(ByteRecord::len).filter(is_repeated).chain(first_widths).max()
+}
+
 /// The error for a table whose first row lacks the number of `columns` that the next ones have.
-pub(crate) fn uneven_first_row(head: &[u8], columns: usize) -> Option<String> {
+pub(crate) fn uneven_first_row(head: &[u8], form: TableForm<'_>) -> Option<String> {
+    let columns = form.columns.len();
     if columns < 2 || begins_with_json(head) {
         return None;
     }
 
-    SEPARATORS.into_iter().find_map(|separator| {
-        let mut widths = first_rows(below_title(head, separator, columns), separator).map(|row| row.len());
-        let first = widths.next().filter(|first| *first != columns)?;
-        widths
-            .any(|width| width == columns)
-            .then(|| format!("the first row has {first} columns, but `columns` in causet.toml names {columns}"))
+    form.each_separation(head, |head, separators| {
+        separators.iter().find_map(|&separator| {
+            let mut widths = rows_of(below_title(head, separator, form), separator).take(3).map(|row| row.len());
+            let first = widths.next().filter(|first| *first != columns)?;
+            widths
+                .any(|width| width == columns)
+                .then(|| format!("the first row has {first} columns, but `columns` in causet.toml names {columns}"))
+        })
     })
 }
 
 /// The advice for a table without a header.
 pub(crate) fn missing_header(head: &[u8]) -> Option<String> {
-    let columns = headerless_width(head)?;
+    let columns = headerless_width(head, false)?;
     Some(format!(
         "the table has no header; name its {columns} columns in causet.toml, as in \
          [spans] columns = [\"trace_id\", \"span_id\", \"name\", \"start\", \"end\"] or \
@@ -264,22 +344,23 @@ fn date_style(table: &[u8], separator: u8) -> Option<DateStyle> {
 
 /// The rows of a table, with their cells as text. Empty cells are omitted.
 pub(crate) struct TableRows<R> {
-    reader: csv::Reader<R>,
+    reader: csv::Reader<TableText<R>>,
     /// The position of the header.
     start: At,
     names: Vec<Value>,
     separator: u8,
+    is_ragged: bool,
     row: ByteRecord,
 }
 
-/// Finds the table in an input, and passes what is above it. `columns` are for a table without a header.
+/// Finds the table in an input, and passes what is above it.
 pub(crate) fn open(
     source: &mut Source,
-    columns: &[String],
+    form: TableForm<'_>,
     is_header: &dyn Fn(&Value) -> bool,
 ) -> io::Result<Option<(Header, Vec<u8>)>> {
     let head = source.peek(HEAD)?;
-    let Some(header) = Header::find(&head, is_header).or_else(|| Header::given(&head, columns)) else {
+    let Some(header) = Header::find_in(&head, form, is_header).or_else(|| Header::given(&head, form)) else {
         return Ok(None);
     };
     source.pass(header.start)?;
@@ -290,6 +371,7 @@ pub(crate) fn open(
 impl<R: Read> TableRows<R> {
     /// Reads a text that begins with the header, at this position.
     pub(crate) fn new(text: R, header: &Header, start: At) -> io::Result<Self> {
+        let text = TableText::new(text, header.separator == SPACES);
         let (mut reader, mut row) = (reader(text, header.separator), ByteRecord::new());
         let names = match &header.given_names {
             Some(names) => names.clone(),
@@ -298,7 +380,7 @@ impl<R: Read> TableRows<R> {
                 row.iter().map(|name| Value::str(&self::text(name))).collect()
             }
         };
-        Ok(Self { names, separator: header.separator, reader, start, row })
+        Ok(Self { names, separator: header.separator, is_ragged: header.is_ragged, reader, start, row })
     }
 
     /// A record with all columns and no values.
@@ -334,7 +416,9 @@ impl<R: Read> TableRows<R> {
             {
                 continue;
             }
-            if self.row.len() < named || filled > self.names.len() {
+            // Only a row without a line break makes the reader reach the end, and it may have been cut off.
+            let may_be_short = self.is_ragged && self.row.len() >= MIN_CELLS && !self.reader.get_ref().has_ended();
+            if self.row.len() < named && !may_be_short || filled > self.names.len() {
                 return Ok(Some((
                     at,
                     Err(format!("expected {named} cells as in the header, found {}", self.row.len())),

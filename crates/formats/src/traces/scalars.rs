@@ -38,6 +38,14 @@ pub(crate) fn base64(text: &[u8]) -> Result<Vec<u8>, String> {
     STANDARD.decode(standard).map_err(|error| format!("not base64: {error}"))
 }
 
+/// Whether an id is empty or has only zero bytes, in hexadecimal or in base64.
+pub(crate) fn is_none(id: &[u8]) -> bool {
+    // Without padding, only the length tells base64 from the hexadecimal digit A. These are the lengths of 8 and 16 bytes.
+    let may_be_base64 = id.ends_with(b"=") || matches!(id.len(), 11 | 22);
+    let is_zero_in_base64 = || base64(id).is_ok_and(|bytes| bytes.iter().all(|&byte| byte == 0));
+    id.iter().all(|&byte| byte == b'0') || may_be_base64 && id.starts_with(b"A") && is_zero_in_base64()
+}
+
 /// Whether an id is a word that is too short to be a damaged id, even one in base64.
 pub(super) fn is_short_word(id: &[u8]) -> bool {
     id.len() < 11
@@ -47,6 +55,9 @@ pub(super) fn is_short_word(id: &[u8]) -> bool {
 
 /// Adds the leading zeros that Jaeger may omit from an id, or derives an id from a name.
 pub(crate) fn padded<'de>(id: &Text<'de>, digits: usize) -> Text<'de> {
+    if !id.is_empty() && is_none(&id.0) {
+        return text("0".repeat(digits));
+    }
     if is_short_word(&id.0) {
         return text(format!("{:0digits$x}", crate::statistics::fnv1a(id.0.iter().copied())));
     }

@@ -11,7 +11,7 @@ const WORDS: [(&str, &[&str]); 8] = [
     ("check", &["model", "property", "at-least", "key", "shrink", "fail-on"]),
     ("analyze", &["fail-on", "severity"]),
     ("extract", &["rule-sets", "kind"]),
-    ("history", &["time-unit", "duration-unit", "dates", "order", "decimal-mark", "fractions"]),
+    ("history", &["time-unit", "duration-unit", "dates", "order", "separator", "decimal-mark", "fractions"]),
     ("collect", &["durability", "route", "consistency", "check", "model"]),
 ];
 

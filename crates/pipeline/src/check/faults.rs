@@ -1,9 +1,11 @@
 //! The faults of a run, as recorded in the `truth.json` of a simulated one or the `faults.json` of a real one.
 
 use crate::Context;
+pub(crate) use crate::inputs::runs::is_of_run;
+use crate::inputs::runs::{TRUTH_FILE, is_named};
 use causet_checkers::history::History;
 use causet_formats::input::again;
-use causet_harness::runner::{HISTORY_FILE, MANIFEST_FILE, RunManifest};
+use causet_harness::runner::{HISTORY_FILE, RunManifest};
 use causet_lab::truth::{self, Truth};
 use causet_report::outcome::{CheckResult, FaultWindow, Report};
 use causet_traces::store::SpanStore;
@@ -11,16 +13,6 @@ use std::collections::BTreeMap;
 use std::path::Path;
 
 pub(crate) const TRACES_FILE: &str = "traces.otlp.jsonl";
-const TRUTH_FILE: &str = "truth.json";
-
-fn is_named(file: &Path, name: &str) -> bool {
-    matches!(file.file_name().and_then(|own| own.to_str()?.strip_prefix(name)), Some("" | ".gz" | ".zst"))
-}
-
-/// Whether a file has this name, compressed or not, and is beside the faults of a run.
-pub(crate) fn is_of_run(file: &Path, name: &str, exists: &dyn Fn(&Path) -> bool) -> bool {
-    is_named(file, name) && [MANIFEST_FILE, TRUTH_FILE].iter().any(|faults| exists(&file.with_file_name(faults)))
-}
 
 /// Whether a history is in the directory of a simulated run, which begins in the initial state of its model.
 pub(crate) fn is_simulated(history: &Path) -> bool {

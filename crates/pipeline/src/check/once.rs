@@ -12,7 +12,7 @@ impl Data {
     /// False for a member of an archive without the manifest of a run, which saves a search through the archive.
     pub(crate) fn may_be_of_run(&self, history: &str) -> bool {
         let manifest = Path::new(history).with_file_name(MANIFEST_FILE);
-        manifest.is_file() || self.inputs.iter().any(|input| Path::new(&input.path) == manifest)
+        manifest.is_file() || self.run_records.contains(&manifest)
     }
 }
 
@@ -47,8 +47,8 @@ impl CheckRequest {
     /// The other traces, if the data has such ones: the members of an archive are known only when they have been read.
     pub(crate) fn without_traces_of_runs(&self, data: &Data) -> Option<Data> {
         let members = data.inputs.iter().map(|input| Path::new(&input.path)).filter(|path| !path.is_file());
-        let members: Vec<&Path> = members.collect();
-        let repetitions = self.repetitions(&members, &|path| members.contains(&path));
+        let members: BTreeSet<&Path> = members.collect();
+        let repetitions = self.repetitions(&Vec::from_iter(members.iter().copied()), &|path| members.contains(path));
         // The servers of an included system leave the same spans in their folder.
         let repeats = |path: &Path, traces: &Path| path == traces || path.starts_with(traces.with_file_name("nodes"));
         let is_other = |path: &str| !repetitions.iter().any(|traces| repeats(Path::new(path), traces));

@@ -11,5 +11,6 @@ pub(super) mod proviso;
 pub(super) mod pushdown;
 pub(super) mod read;
 pub(super) mod repair;
+pub(super) mod runs;
 pub(super) mod schema;
 pub(super) mod spill;

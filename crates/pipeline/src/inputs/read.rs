@@ -1,21 +1,24 @@
 //! Reads paths: returns spans, histories, and an account of each input.
 
 use super::merged;
+use super::runs::{FAULT_FILES, is_of_run};
 #[cfg(feature = "backends")]
 use crate::backend::load as load_backend;
 use crate::context::{Context, Done, Limits};
-use causet_checkers::history::History;
+use causet_checkers::history::{History, Unstated};
 use causet_checkers::order::Sort;
 use causet_checkers::verdict::CauseKind;
 use causet_formats::input::HitsPage;
 use causet_formats::input::jepsen_run::JepsenRun;
 use causet_formats::input::{self, IgnoreRules, InputPlace, Loaded, Loading, RotatedStream};
 use causet_formats::{self as formats, Format, KeyMode, Reading};
+use causet_harness::runner::HISTORY_FILE;
 use causet_report::outcome::{
     InputAccount, InputError, InputState, RemarkKind, Report, Skip, Skipped, UnreadField, UnreadKind,
 };
 use causet_traces::store::{Outlet, SpanStore, StoreBuilder};
 use std::collections::{BTreeMap, BTreeSet};
+use std::path::{Path, PathBuf};
 use std::sync::Arc;
 use std::sync::atomic::{AtomicBool, Ordering};
 use std::time::Duration;
@@ -82,6 +85,8 @@ pub struct Data {
     pub(crate) merged: Option<InputAccount>,
     /// The paths of the inputs whose spans are all marks of the Redis hooks. They are traces, but a report counts no span.
     pub(crate) only_marks: BTreeSet<String>,
+    /// The paths of the inputs that are named like the record of a run's faults.
+    pub(crate) run_records: BTreeSet<PathBuf>,
 }
 
 impl Data {
@@ -137,6 +142,21 @@ impl Data {
             self.traces.push(InputAccount { skipped, ..account.clone() });
         }
         self.inputs.push(account);
+    }
+
+    /// Finds the histories of our own runs, also in archives. Their recorders write nanoseconds.
+    fn note_runs(&mut self) {
+        let paths = self.inputs.iter().map(|input| Path::new(&input.path));
+        let records = paths.filter(|path| FAULT_FILES.iter().any(|name| path.ends_with(name)));
+        self.run_records = records.map(Path::to_owned).collect();
+
+        let exists = |path: &Path| self.run_records.contains(path) || path.is_file();
+        for (input, history) in &mut self.histories {
+            if is_of_run(Path::new(&self.inputs[*input].path), HISTORY_FILE, &exists) {
+                let unstated = Unstated { time_unit: false, ..history.unstated() };
+                *history = std::mem::take(history).with_unstated(unstated);
+            }
+        }
     }
 
     /// The pages of an export may be several inputs, each with whether it names a further one. The last page names none.
@@ -289,6 +309,7 @@ fn load_places(places: &[InputPlace], how: &Inputs, context: &Context, outlet: O
             if is_read { data.add(place, loaded, context) } else { data.inputs.push(loaded.account) }
         }
     }
+    data.note_runs();
     data.note_missing_page(&pages);
     if let Some((path, reason)) = last_part_of_search.zip(HitsPage::shortfall(&hits)) {
         data.note_missing_end(&path, &reason);

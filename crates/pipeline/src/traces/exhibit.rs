@@ -257,7 +257,7 @@ fn copy<'h>(
     let keys: BTreeSet<&Value> = order.iter().map(|at| key_of(*at)).collect();
     let keys: Vec<&Value> = keys.into_iter().collect();
     let operation = |at: usize| {
-        let (op, times) = (history.operation(at as u32), history.time_ns(at));
+        let (op, times) = (history.operation(at as u32), history.stated_time_ns(at));
         let position = history.position(at);
         let place = position.filter(|_| spans.is_none()).and_then(|bits| ReadPosition::from_bits(bits).get());
         let place = place.map(|(unit, number)| causet_traces::causal::place("", unit, number).position);

@@ -274,10 +274,10 @@ fn about(operation: &ViolatingOperation) -> String {
     let ViolatingOperation { index, process, call_ns, return_ns, span_id, .. } = operation;
     let mut text = format!("operation {index} of {process}: {}", shorten(&full_label(operation), 60));
     if let Some(call) = call_ns {
-        let _ = write!(text, ", called at {call} ns");
+        let _ = write!(text, ", called at {call}");
     }
     if let Some(ret) = return_ns {
-        let _ = write!(text, ", returned at {ret} ns");
+        let _ = write!(text, ", returned at {ret}");
     }
     if let Some(span) = span_id {
         let _ = write!(text, ", span {span}");

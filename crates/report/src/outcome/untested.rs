@@ -4,6 +4,14 @@ use super::{Answer, CheckResult, Report, Unknown};
 use causet_checkers::properties;
 use std::collections::BTreeSet;
 
+impl CheckResult {
+    /// Whether there are operations that may have happened, but none of them returned.
+    #[doc(hidden)]
+    pub fn has_only_timeouts(&self) -> bool {
+        self.operations > 0 && self.pending == self.operations
+    }
+}
+
 impl Report {
     /// Makes each check unknown that has only such histories.
     #[doc(hidden)]

@@ -3,11 +3,12 @@
 //! It declines any other form, from an enum's name to a missing id, and the caller then uses serde. A test compares both
 //! paths on random and damaged documents.
 
-use super::json_sink::{is_none, span_id, trace_id};
+use super::json_sink::{span_id, trace_id};
 use crate::Reading;
 use crate::store::{Any, NewEvent, NewLink, NewSpan, Packed, Part, PositionUnit, Progress, ReadPosition, Rows, Sym};
 use crate::syntax::json_cursor::{JsonCursor, object};
 use crate::traces::scalars::base64;
+use crate::traces::scalars::is_none;
 
 /// Maximum nesting depth of values; deeper ones are rare.
 const MAX_DEPTH: usize = 8;

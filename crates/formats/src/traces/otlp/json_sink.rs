@@ -15,7 +15,7 @@ use crate::syntax::json::{AnyValue, KeyValue, ONCE, Scalar, Text};
 use crate::syntax::json_cursor::eight_hex_digits;
 use crate::trace_context::not_zero;
 use crate::traces::named_ids;
-use crate::traces::scalars::base64;
+use crate::traces::scalars::{base64, is_none};
 use std::cell::Cell;
 
 const KINDS: &[&str] = &[
@@ -216,10 +216,6 @@ impl<'a> Sink<'a> {
             Any::Empty
         })
     }
-}
-
-pub(crate) fn is_none(id: &[u8]) -> bool {
-    id.iter().all(|&byte| byte == b'0')
 }
 
 pub(crate) fn trace_id(name: &str, text: &[u8]) -> Result<u128, String> {

@@ -22,7 +22,7 @@ use crate::options::spans::SpanMapping;
 use crate::stream::hits::HitsPage;
 use crate::syntax::records::{self, Notation, Records, SAMPLE};
 use crate::syntax::table;
-use crate::syntax::table::{Header, TableRows};
+use crate::syntax::table::{Header, TableForm, TableRows};
 use crate::text::dates::DateStyle;
 use crate::text::names::field;
 use crate::{Format, HEAD, Layout, Reading, Source};
@@ -102,7 +102,8 @@ pub(crate) fn mapped(head: &[u8], mapping: &SpanMapping) -> Option<&'static Form
     let needs_mapping = |record: &Value| (!is_span(record) || is_own_zipkin(record)) && is_mapped_span(record, mapping);
     if mapping.is_empty() {
         None
-    } else if Header::given(head, &mapping.columns).is_some() && crate::recognise(head).is_none() {
+    } else if Header::given(head, TableForm::whole_rows(&mapping.columns)).is_some() && crate::recognise(head).is_none()
+    {
         crate::by_id(CSV.entry.id)
     } else if leads_to(head, Notation::Json, mapping.list(), &needs_mapping)
         || mapping.list.is_some()
@@ -161,8 +162,9 @@ fn read_objects(source: &mut Source, notation: Notation, into: &mut Reading) -> 
 
 fn read_csv(source: &mut Source, into: &mut Reading) -> io::Result<()> {
     let options = source.options().clone();
-    let Some((header, head)) =
-        table::open(source, &options.spans.columns, &|columns| is_mapped_span(columns, &options.spans))?
+    let Some((header, head)) = table::open(source, TableForm::whole_rows(&options.spans.columns), &|columns| {
+        is_mapped_span(columns, &options.spans)
+    })?
     else {
         into.skipped.push(source.at(), "expected a header with the columns trace_id, span_id, name and start_time");
         return Ok(());

@@ -29,7 +29,7 @@ pub(super) struct Plan {
     /// The fields that the reader did not understand.
     pub fields: Vec<UnreadField>,
     /// As the input states it.
-    pub initial: Option<SentValue>,
+    pub preamble: rows::Preamble,
     /// Whether deletes return whether they found the key.
     pub deletes_find: bool,
     /// A model option with a guess of the initial value.
@@ -192,7 +192,7 @@ impl Gathered {
 
 impl Plan {
     fn history(&self, rows: &[Row]) -> Result<History, String> {
-        let history = rows::history(rows, self.initial.as_ref())?;
+        let history = rows::history(rows, &self.preamble)?;
         Ok(renamed(&history, Some(&self.model)).map_or(history, |(renamed, _)| renamed))
     }
 }

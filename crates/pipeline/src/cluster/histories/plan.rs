@@ -111,8 +111,8 @@ pub(super) fn plan(
     let accounts: BTreeMap<&str, usize> = data.inputs.iter().map(|input| &*input.path).zip(0..).collect();
     for file in &files {
         let specimens: Vec<Row> = file.iter().flat_map(|piece| piece.outline.specimens.clone()).collect();
-        let Outline { input, initial, .. } = &file[0].outline;
-        data.histories.push((accounts[&**input], rows::history(&specimens, initial.as_ref())?));
+        let Outline { input, preamble, .. } = &file[0].outline;
+        data.histories.push((accounts[&**input], rows::history(&specimens, preamble)?));
     }
     if context.reading().merges && files.len() > 1 {
         data.merge_histories();
@@ -242,7 +242,7 @@ impl Whole<'_> {
             model,
             properties,
             fields: self.fields.clone(),
-            initial: specimens.initial().map(Into::into),
+            preamble: rows::Preamble::of(specimens),
             deletes_find: false,
             guess: None,
             has_separate_starts: false,

@@ -130,10 +130,30 @@ impl Row {
     }
 }
 
+/// What a history says beside its operations.
+#[derive(Clone, Serialize, Deserialize)]
+pub(super) struct Preamble {
+    initial: Option<SentValue>,
+    is_absent_value_unstated: bool,
+    is_time_unit_unstated: bool,
+}
+
+impl Preamble {
+    pub(super) fn of(history: &History) -> Self {
+        Self {
+            initial: history.initial().map(SentValue::from),
+            is_absent_value_unstated: history.unstated().absent_value,
+            is_time_unit_unstated: history.unstated().time_unit,
+        }
+    }
+}
+
 /// The history of some operations, with their order and their times. The position of an operation is the number of its row.
-pub(super) fn history(rows: &[Row], initial: Option<&SentValue>) -> Result<History, String> {
+pub(super) fn history(rows: &[Row], preamble: &Preamble) -> Result<History, String> {
     let mut builder = HistoryBuilder::new();
-    initial.into_iter().for_each(|initial| builder.set_initial(initial.value()));
+    preamble.initial.iter().for_each(|initial| builder.set_initial(initial.value()));
+    builder.unstated_mut().absent_value = preamble.is_absent_value_unstated;
+    builder.unstated_mut().time_unit = preamble.is_time_unit_unstated;
     let added = if rows.iter().all(|row| row.times == Times::Same) {
         rows.iter().zip(0..).try_for_each(|(row, number)| {
             let (key, input, completion) = (row.key.value(), row.input.value(), row.completion());

@@ -1,6 +1,6 @@
 //! The first round of a check: sends each operation to the partition of its key, and an outline of each history to the driver.
 
-use super::rows::{Row, SentValue, Times, partition};
+use super::rows::{Preamble, Row, SentValue, Times, partition};
 use crate::Data;
 use crate::check::merge::runs_backwards;
 use crate::cluster::splits::Split;
@@ -47,7 +47,7 @@ pub(super) struct Outline {
     pub runs_backwards: bool,
     /// Whether equal timestamps may connect its keys.
     pub has_ties: bool,
-    pub initial: Option<SentValue>,
+    pub preamble: Preamble,
     /// Without the failed ones.
     pub operations: u64,
     pub pending: u64,
@@ -101,7 +101,7 @@ fn divide(history: &History, split: &Split, partitions: usize) -> (Vec<Vec<Row>>
         declares_promises: history.declares_promises(),
         runs_backwards: !split.is_range() && runs_backwards(history),
         has_ties: history.has_ties_between_keys(),
-        initial: history.initial().map(SentValue::from),
+        preamble: Preamble::of(history),
         operations: 0,
         pending: 0,
         failed: 0,
