@@ -307,7 +307,7 @@ fn reason(report: &Report, result: &CheckResult) -> String {
             [] | [_] => format!("{kind}: {detail}"),
             keys => format!("{kind}: {detail}; undecided keys: {}", some_keys(keys, KEYS)),
         },
-        (None, Answer::Empty) if result.has_only_timeouts() => "every operation timed out".to_owned(),
+        (None, Answer::Empty) if result.has_only_timeouts() => "every operation timed out or has no result".to_owned(),
         (None, Answer::Empty) => "no operation to check".to_owned(),
         _ if !wrong.is_empty() => wrong.join("; "),
         _ => format!("{} operations", result.operations),

@@ -24,7 +24,7 @@ fn recognises(head: &[u8]) -> bool {
 
 /// Whether a table has the columns that a mapping names.
 pub(crate) fn is_described(head: &[u8], mapping: &HistoryMapping) -> bool {
-    let form = mapping.table_form();
+    let form = TableForm::of_history(mapping);
     let needs_spaces = || Header::find_in(head, form, &is_operation).is_some() && crate::recognise(head).is_none();
     Header::find_in(head, form, &|columns| mapping.describes(columns)).is_some()
         || form.has_spaces && needs_spaces()
@@ -151,8 +151,9 @@ impl<'a> Cells<'a> {
 
 fn read(source: &mut Source, into: &mut Reading) -> io::Result<()> {
     let mapping = source.options().mapping.clone();
-    let Some((header, table)) =
-        table::open(source, mapping.table_form(), &|columns| is_operation(columns) || mapping.describes(columns))?
+    let Some((header, table)) = table::open(source, TableForm::of_history(&mapping), &|columns| {
+        is_operation(columns) || mapping.describes(columns)
+    })?
     else {
         into.skipped.push(source.at(), "expected a header with the columns process, f, and call or type");
         return Ok(());

@@ -33,7 +33,7 @@ pub(super) fn diagnosis(head: &[u8], expects_traces: bool) -> Option<String> {
 }
 
 pub(super) fn message(head: &[u8], options: &ReadOptions) -> String {
-    let forms = [TableForm::whole_rows(&options.spans.columns), options.mapping.table_form()];
+    let forms = [TableForm::whole_rows(&options.spans.columns), TableForm::of_history(&options.mapping)];
     if let Some(error) = forms.into_iter().find_map(|form| uneven_first_row(head, form)) {
         return error;
     }

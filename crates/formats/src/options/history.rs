@@ -1,6 +1,5 @@
 //! `[history]` in causet.toml: the names and words that a recorder uses. What it omits is inferred (`infer.rs`).
 
-use crate::syntax::table::TableForm;
 use crate::text::dates::DateStyle;
 use crate::text::embedded;
 use crate::text::names::{field, same_name};
@@ -305,15 +304,6 @@ impl HistoryMapping {
     pub fn to_toml(&self) -> String {
         let section = BTreeMap::from([("history", self)]);
         if *self == Self::default() { String::new() } else { toml::to_string(&section).unwrap_or_default() }
-    }
-
-    /// Programs that print a history often omit the cell of a value that an event does not have.
-    pub(crate) fn table_form(&self) -> TableForm<'_> {
-        TableForm {
-            columns: &self.columns,
-            is_ragged: true,
-            has_spaces: self.separator == Some(ColumnSeparator::Spaces),
-        }
     }
 
     /// Whether complete operations have the time of their return and a duration, and no time of their call.

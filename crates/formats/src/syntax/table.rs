@@ -4,6 +4,7 @@
 use super::literal;
 use super::records::{Found, SAMPLE};
 use super::table_text::{SPACES, TableText, with_spaces_separated};
+use crate::options::history::{ColumnSeparator, HistoryMapping};
 use crate::stream::at::{At, BOM};
 use crate::stream::lines::is_comment;
 use crate::text::dates::{DateStyle, LocalDate, serial_date};
@@ -37,6 +38,12 @@ impl<'a> TableForm<'a> {
     /// A table in which each row has all its cells.
     pub(crate) fn whole_rows(columns: &'a [String]) -> Self {
         Self { columns, ..Self::default() }
+    }
+
+    /// Programs that print a history often omit the cell of a value that an event does not have.
+    pub(crate) fn of_history(mapping: &'a HistoryMapping) -> Self {
+        let has_spaces = mapping.separator == Some(ColumnSeparator::Spaces);
+        Self { columns: &mapping.columns, is_ragged: true, has_spaces }
     }
 
     /// Searches a text with the separators that it may have. The usual ones remain, because a project may have other tables too.

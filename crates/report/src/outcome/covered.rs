@@ -72,7 +72,9 @@ impl Report {
 
         let states = undecided.iter().map(|result| {
             let state = match (result.answer, &result.cause) {
-                (Answer::Empty, _) if result.has_only_timeouts() => "in which every operation timed out".to_owned(),
+                (Answer::Empty, _) if result.has_only_timeouts() => {
+                    "in which every operation timed out or has no result".to_owned()
+                }
                 (Answer::Empty, _) => "without operations".to_owned(),
                 (Answer::Error, _) => "with an error".to_owned(),
                 (_, Some(cause)) => format!("unknown ({})", cause.kind),
