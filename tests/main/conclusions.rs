@@ -64,7 +64,7 @@ fn what_accepted_an_unnamed_anomaly_accepts_its_name_and_no_other() {
         desk.run("baseline write").exits(0);
         let baseline = desk.read("causet-baseline.json");
         assert!(baseline.contains(anomaly), "{baseline}");
-        desk.write("causet-baseline.json", baseline.replace(anomaly, "no-valid-order"));
+        desk.write("causet-baseline.json", baseline.replace("/only", "").replace(anomaly, "no-valid-order"));
         assert_eq!(desk.run("gate").exits(code).text.contains("no longer occurs"), code == 1);
     }
 }

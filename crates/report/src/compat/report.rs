@@ -205,17 +205,24 @@ pub struct FullReport {
     /// What the detectors and the comparison have covered.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     trace_coverage: Vec<Coverage>,
-    #[serde(skip)]
+    #[serde(flatten, skip_serializing)]
+    #[schemars(skip)]
     unreleased: Unreleased,
 }
 
 /// What renderers need of the inner report besides.
-#[derive(Clone, Debug, Default)]
+#[derive(Clone, Debug, Default, Deserialize)]
 struct Unreleased {
+    #[serde(skip)]
     coverage: Vec<Coverage>,
+    #[serde(skip)]
     exhibits: Exhibits,
+    #[serde(skip)]
     glance: Glance,
+    #[serde(skip)]
     has_overlapping_writes: bool,
+    /// The same JSON as the released waterfall, read with the path of the response time.
+    trace: Option<outcome::Waterfall>,
 }
 
 /// A report equals what is read back from its JSON.
@@ -273,6 +280,7 @@ macro_rules! mirror_sections {
                     exhibits: take(&mut inner.exhibits),
                     glance: take(&mut inner.glance),
                     has_overlapping_writes: inner.has_overlapping_writes,
+                    trace: inner.analysis.trace.clone(),
                 };
                 let servers = inner.analysis.servers.take();
                 let trace_coverage = take(&mut inner.analysis.trace_coverage);
@@ -282,8 +290,12 @@ macro_rules! mirror_sections {
 
         impl From<FullReport> for outcome::Report {
             fn from(full: FullReport) -> Self {
-                let Unreleased { coverage, exhibits, glance, has_overlapping_writes } = full.unreleased;
+                let Unreleased { coverage, exhibits, glance, has_overlapping_writes, trace } = full.unreleased;
+                let is_trace_unchanged = full.report.analysis.trace == trace.clone().map(Into::into);
                 let mut inner = Self::from(full.report);
+                if is_trace_unchanged {
+                    inner.analysis.trace = trace;
+                }
                 restore_trace_coverage(full.trace_coverage, &mut inner);
                 restore_servers(full.servers, &mut inner.analysis);
                 if let Some(gate) = &mut inner.gate {

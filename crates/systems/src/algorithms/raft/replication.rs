@@ -231,7 +231,7 @@ impl<S: StateMachine> Server<S> {
                     out.send(peer, Message::Append { term, prev, entries: Vec::new(), commit });
                 }
                 Mode::Replicate { .. } if self.is_on_disk && of.next <= self.log.base().0 => {
-                    self.send_entries(peer, out)
+                    self.send_entries(peer, out);
                 }
                 Mode::Replicate { .. } => {}
             }
