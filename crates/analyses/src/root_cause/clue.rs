@@ -71,6 +71,19 @@ pub(super) enum Change<'a> {
     Load(&'a [String; 2], Box<Shift>),
 }
 
+impl Change<'_> {
+    /// The name of the operation whose durations are compared.
+    pub(super) fn timed_operation(&self) -> Option<&str> {
+        match self {
+            Self::Timing(Place::Own { operation, .. } | Place::Gap { operation, .. }, _) => Some(operation),
+            Self::MoreCalls(point, ..) => Some(&point.of.name),
+            Self::Sequential(of, ..) => Some(&of.name),
+            Self::Load([_, operation], _) => Some(operation),
+            Self::EarlyEnd(..) | Self::Unanswered(..) | Self::Failures(..) | Self::Idle(_) | Self::Vanished(..) => None,
+        }
+    }
+}
+
 /// A symptom weighs at most this share of its cause, and so does a failure that requests survive.
 pub(super) const SYMPTOM: f64 = 0.5;
 

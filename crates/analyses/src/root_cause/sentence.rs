@@ -1,5 +1,6 @@
 //! The only place where a cause becomes words. Nothing edits or reads them afterwards.
 
+use super::calls::names::is_mixture;
 use super::calls::parties::Column;
 use super::cause::{BlameShift, Cause, Passing, Remark, Scarce, Story, Trend};
 use super::clue::{Change, Scope};
@@ -199,18 +200,22 @@ fn failures(story: &Story<'_>, of: &Operation<String>, shares: [Share; 2]) -> St
     let subject =
         if is_one_of_several { format!("{} to {}", operation(story, of), of.peer) } else { operation(story, of) };
 
+    let (ends, consequence) = match failing.is_some_and(|failing| failing.has_deadline()) {
+        true => ("times out on", "so that callers time out"),
+        false => ("fails during", "and callers fail before it ends"),
+    };
     match failing.and_then(|failing| failing.overlong_ns()).map(show_duration) {
         Some(time) if failing.is_some_and(|failing| contrast.is_impatience(of, failing)) => match &story.call {
             Some(call) => format!(
-                "it times out on `{}`, although the work below it is as fast as usual, {} times",
+                "it {ends} `{}`, although the work below it is as fast as usual, {} times",
                 quoted(call),
                 counted[1].some
             ),
             None => {
-                format!("it times out on {subject}, whose slower calls take {time}, no longer than usual, in {often}")
+                format!("it {ends} {subject}, whose slower calls take {time}, no longer than usual, in {often}")
             }
         },
-        Some(time) => format!("{subject} takes {time} on average, so that callers time out, in {often}"),
+        Some(time) => format!("{subject} takes {time} on average, {consequence}, in {often}"),
         None => format!("{subject} fails in {often}"),
     }
 }
@@ -292,12 +297,16 @@ fn durations(story: &Story<'_>, shift: &Shift, verb: &str) -> String {
         _ if story.explained != Explained::Input => {
             format!("{verb} {slow} in the selection, {} {usual} {size}", normally(story))
         }
-        (Trend::Fell, _) => format!("fell from {slow} to {usual} ({name})"),
-        (Trend::Alternated, _) => format!("alternated between {slow} and {usual} ({name})"),
         (Trend::Rose, Baseline::Peers) => format!("{verb} {slow}, on other instances {usual} {size}"),
         (Trend::Rose, Baseline::FastRequests) => {
             format!("{verb} {slow} in the slowest requests, otherwise {usual} {size}")
         }
+        // Each of them may have been as fast or as slow as ever.
+        _ if story.clue.change.timed_operation().is_some_and(is_mixture) => {
+            format!("{verb} {slow}, compared with {usual} {size}, but these are different operations")
+        }
+        (Trend::Fell, _) => format!("fell from {slow} to {usual} ({name})"),
+        (Trend::Alternated, _) => format!("alternated between {slow} and {usual} ({name})"),
         (Trend::Rose, _) => format!("rose from {usual} to {slow} {size}"),
     }
 }

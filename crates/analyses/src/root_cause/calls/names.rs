@@ -10,6 +10,11 @@ use foldhash::{HashMap, HashSet};
 use indexmap::IndexSet;
 use std::borrow::Cow;
 
+/// The roles of spans.
+const INNER_SPANS: &str = "other spans";
+const CALLS: &str = "other calls";
+const OPERATIONS: &str = "other operations";
+
 /// The other side of a call, as the caller names it; empty if it does not.
 #[derive(Clone, Copy, Default)]
 pub(crate) struct Peer {
@@ -43,10 +48,16 @@ pub(crate) struct Names<'a> {
 /// The last rung.
 fn role(calls: &Family, span: StoredSpan<'_>) -> &'static str {
     match span.kind() {
-        _ if calls.is_inner(span) => "other spans",
-        SpanKind::Client | SpanKind::Producer => "other calls",
-        _ => "other operations",
+        _ if calls.is_inner(span) => INNER_SPANS,
+        SpanKind::Client | SpanKind::Producer => CALLS,
+        _ => OPERATIONS,
     }
+}
+
+/// Whether a name stands for spans that have only their role in common.
+pub(crate) fn is_mixture(name: &str) -> bool {
+    let footing = Footing::parse("", name);
+    footing.is_pool && [INNER_SPANS, CALLS, OPERATIONS].contains(&footing.name)
 }
 
 fn rungs<'a>(family: &'a Family, databases: &Databases, span: StoredSpan<'a>) -> Rungs<Cow<'a, str>> {

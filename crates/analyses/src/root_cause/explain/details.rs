@@ -101,7 +101,8 @@ fn quote<'a>(story: &mut Story<'_>, calls: &Calls<'a>, Sightings { bad, good, ..
                 story.call = prevailing_work(calls, bad.iter().map(far_above));
 
                 let waited = sorted(bad.iter().filter_map(|span| Some(calls.account.timed_out(*span)?.duration())));
-                remarks.extend(quantile(&waited, 0.5).map(|ns| Remark::TimeoutAfter { ns }));
+                let timeout = quantile(&waited, 0.5).filter(|_| failing.has_deadline());
+                remarks.extend(timeout.map(|ns| Remark::TimeoutAfter { ns }));
             }
             remarks.extend(failing.retry_ns().filter(|ns| *ns >= NOTABLE_RETRY_NS).map(|ns| Remark::RetryDelay { ns }));
             None

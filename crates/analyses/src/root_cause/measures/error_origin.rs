@@ -28,6 +28,9 @@ pub(crate) struct Failing<T: Ord> {
     timeouts: u64,
     /// The spans that did not fail themselves, but made a caller time out: their number and total duration.
     overlong: [u64; 2],
+    /// How many of these callers show that they ended at a deadline.
+    #[serde(default)]
+    deadlines: u64,
     /// The attempts that were repeated: their number, and the total time until the next.
     retried: [u64; 2],
     /// The failures without a span below them, and the calls that timed out because of a span below: number and total duration.
@@ -63,6 +66,8 @@ pub(crate) struct Failure {
     address: Option<Ipv4Addr>,
     is_survived: bool,
     is_overlong: bool,
+    #[serde(default)]
+    has_deadline: bool,
     is_unanswered: bool,
     is_decisive: bool,
     is_of_request: bool,
@@ -87,6 +92,7 @@ impl Failure {
             address: remote_address(&reason),
             is_survived: delay_ns <= step.request.duration_ns / 10 && account.is_survived(calls.family, span),
             is_overlong: waiter.is_some() && !span.has_failed(),
+            has_deadline: waiter.is_some_and(|waiter| calls.failures.shows_deadline(calls.family, account, waiter)),
             is_unanswered: step.children.is_empty(),
             is_decisive: root.is_some_and(|root| account.origin(calls.all_spans.outcome(root)).index() == span.index()),
             is_of_request: calls.databases.runs_statement(span) || waits_for_pool,
@@ -106,6 +112,7 @@ impl Failing<Sym> {
         add(&mut self.overlong, once(failure.is_overlong));
         add(&mut self.retried, [u64::from(delay_ns > 0), delay_ns]);
         self.failed_ns = self.failed_ns.saturating_add(seen.duration_ns);
+        self.deadlines += u64::from(failure.is_overlong && failure.has_deadline);
         self.survived += u64::from(failure.is_survived);
         self.of_request += u64::from(failure.is_of_request);
         self.decisive += u64::from(failure.is_decisive);
@@ -127,6 +134,7 @@ impl Failing<String> {
         self.share.merge(other.share);
         self.survived += other.survived;
         self.timeouts += other.timeouts;
+        self.deadlines += other.deadlines;
         self.cancelled += other.cancelled;
         self.expired += other.expired;
         self.decisive += other.decisive;
@@ -160,6 +168,11 @@ impl Failing<String> {
     /// The mean duration of the spans, if most of them did not fail, but took too long for a caller.
     pub(crate) fn overlong_ns(&self) -> Option<u64> {
         (self.overlong[0] * 2 > self.share.some).then(|| self.overlong[1] / self.overlong[0])
+    }
+
+    /// Whether most callers that the spans outlasted show a deadline, so that their failures may be called timeouts.
+    pub(crate) fn has_deadline(&self) -> bool {
+        self.deadlines * 2 > self.overlong[0]
     }
 
     /// The mean time from a failed attempt to the next, if most of them are repeated.
