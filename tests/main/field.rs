@@ -189,6 +189,11 @@ fn counterexamples_that_prove_their_conclusion() {
 }
 
 #[test]
+fn explanations_say_only_what_the_input_shows() {
+    run("explanations");
+}
+
+#[test]
 fn libraries_on_redis() {
     run("redis");
 }

@@ -80,7 +80,7 @@ pub struct Conclusion {
 }
 
 impl Conclusion {
-    /// The kind of a step that marks an anomaly which 0.1.6 called `no-valid-order`, as its baselines and suppressions still do.
+    /// The kind of a step that marks an anomaly which a release called `no-valid-order`, as its baselines and suppressions still do.
     pub const FORMERLY_UNNAMED: &str = "formerly-unnamed";
 
     pub(crate) fn new(anomaly: AnomalyName<'_>, operation: u32, other: Option<u32>, sentence: Sentence) -> Self {
@@ -106,7 +106,9 @@ impl Conclusion {
     pub(crate) fn formerly(&self, name: AnomalyName<'_>) -> Option<Because> {
         let (kind, _) = FORMER_NAMES.into_iter().find(|(_, former)| former.id() == name.id())?;
         let text = match name {
-            AnomalyName::NoValidOrder => format!("a baseline or suppression for {} accepts this too", name.id()),
+            AnomalyName::NoValidOrder => {
+                "a baseline or suppression for the unnamed anomaly accepts this too".to_owned()
+            }
             _ => format!("up to 0.1.7, this had the id {}", name.id()),
         };
         Some(Because { kind, from: self.operation, to: None, text })
@@ -139,6 +141,11 @@ impl Conclusion {
             text.extend(clause.operation.and_then(&locate).map(|place| format!(" ({place})")));
         }
         text + &self.legal_results()
+    }
+
+    /// Whether the sentence refers to an operation.
+    pub(crate) fn cites(&self, operation: u32) -> bool {
+        self.sentence.0.iter().any(|clause| clause.operation == Some(operation))
     }
 
     /// The end of the sentence.

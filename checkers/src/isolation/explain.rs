@@ -50,7 +50,10 @@ impl<'h> IsolationAnalysis<'h> {
         let mut told = match small.decide(level, &mut budget.meter()) {
             Judgement::Odd(finding) => small.transactions.tell_finding(&finding),
             Judgement::Circular(cycle) => small.transactions.tell_cycle(&cycle),
-            _ => small.tell_cases(level, budget),
+            _ => {
+                let limits = Budget { steps: Some(PAIR_STEPS), ..budget.clone() };
+                small.tell_after_seeding(level, &mut limits.meter()).unwrap_or_else(|| small.tell_cases(level, budget))
+            }
         };
         told.minimal &= minimal;
         told.limited(!minimal)

@@ -2,7 +2,8 @@
 //!
 //! An [`IsolationAnalysis`] reads the transactions of a history of `txn` operations. `versions` finds the order of the
 //! writes of each key as far as reads show it, `dependencies` and `sights` derive the order of transactions from it,
-//! and `cycles` finds contradictions. Where the order of writes stays open, `ordering` searches for one.
+//! and `cycles` finds contradictions. Where the order of writes stays open, `ordering` searches for one,
+//! and `seeding` names the anomaly if there is none.
 //! [`LEVELS`] defines which level forbids which anomaly.
 
 mod analysis;
@@ -28,6 +29,7 @@ mod reading;
 mod recheck;
 mod repeated;
 mod replay;
+mod seeding;
 mod shrink;
 mod sights;
 mod solver;

@@ -8,6 +8,7 @@ use super::analysis::{IsolationAnalysis, Judgement};
 use super::levels::{Anomaly, Level};
 use super::shrink::shrink;
 use super::table::Table;
+use super::words::SHOWS_ORDER;
 use crate::budget::Budget;
 use crate::history::{Action, History, LIST, Status, Step};
 use crate::verdict::{CauseKind, Counterexample, Verdict};
@@ -60,7 +61,7 @@ impl IsolationAnalysis<'_> {
         if evidence.len() > MAX_EVIDENCE {
             return Some(false);
         }
-        all.add_evidence(example, &evidence);
+        all.add_evidence(example, &evidence, SHOWS_ORDER);
         Some(true)
     }
 

@@ -13,6 +13,9 @@ use crate::verdict::{Because, Counterexample};
 /// The engine that finds them.
 pub(crate) const ENGINE: &str = "dependencies";
 
+/// The role of a transaction that is shown beside a cycle.
+pub(super) const SHOWS_ORDER: &str = "another transaction shows the version order";
+
 /// The maximum number of dependencies in a headline.
 const MAX_IN_HEADLINE: usize = 2;
 
@@ -286,13 +289,13 @@ impl Transactions<'_> {
         format!("{name}{about}: {}", shown.join(", "))
     }
 
-    /// Adds transactions that are not on the cycle of a counterexample, but show its dependencies.
-    pub(super) fn add_evidence(&self, example: &mut Counterexample, evidence: &[u32]) {
+    /// Adds transactions that are not on the cycle of a counterexample, but show its dependencies. `role` says how.
+    pub(super) fn add_evidence(&self, example: &mut Counterexample, evidence: &[u32], role: &str) {
         let steps = evidence.iter().map(|&transaction| Because {
             kind: "evidence",
             from: self.span(transaction).operation,
             to: None,
-            text: self.describe(transaction, "another transaction shows the version order"),
+            text: self.describe(transaction, role),
         });
         example.operations.extend(evidence.iter().map(|&transaction| self.span(transaction).operation));
         example.operations.order_by_number(|&index| (self.history.operation(index).call, index));

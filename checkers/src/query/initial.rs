@@ -4,6 +4,7 @@
 //! excused, as unknown, if an initial value explains its key. Each model proposes the values that are legal
 //! for it; a value that stands for a lost or a failed update is not. Keys and registers in traces need no excuse: see [`super::starts`].
 
+use super::replay::AssumedStart;
 use super::rounds::AFTER_VIOLATION;
 use super::{Prepared, build};
 use crate::budget::{Budget, Shrink, Stop};
@@ -14,12 +15,25 @@ use crate::order::Sort;
 use crate::properties::{self, Decide, PropertyEntry};
 use crate::verdict::{Because, Cause, CauseKind, Counterexample, Outcome, Verdict};
 use crate::vocabulary::is_unset;
+use std::collections::BTreeMap;
 
 /// The maximum number of keys whose initial values are tried one by one.
 const MAX_SEPARATE_KEYS: usize = 64;
 
 /// The name of the model option that sets the initial state, and how to guess its value.
 type StartOption = (&'static str, Guess);
+
+/// An outcome, with the starts that it assumes for some keys.
+struct Started {
+    outcome: Outcome,
+    starts: BTreeMap<Value, AssumedStart>,
+}
+
+impl From<Outcome> for Started {
+    fn from(outcome: Outcome) -> Self {
+        Self { outcome, starts: BTreeMap::new() }
+    }
+}
 
 /// Whether an option only describes the state before the first operation.
 pub(super) fn is_void_in_excerpt(model: &ModelEntry, name: &str, value: &Value) -> bool {
@@ -59,21 +73,36 @@ impl Prepared<'_> {
         let is_certain = is_inferred || (self.entry.id == "bank" && outcome.is_by_invariants());
         let is_store = self.model.as_any().is::<Store>();
         let is_open = is_store && !self.query.start_is_known && Options(&self.options).get(CONTENTS.name).is_none();
-        let outcome = match is_open && !outcome.violated.is_empty() {
+        let started = match is_open && !outcome.violated.is_empty() {
             true => self.with_one_start(property, (CONTENTS.name, first_contents), outcome),
-            false => outcome,
+            false => outcome.into(),
         };
-        let Some(option) = self.unstated().filter(|_| !is_certain && !outcome.violated.is_empty()) else {
-            return outcome;
-        };
+        let outcome = self.adopt(property, started);
+
+        match self.unstated().filter(|_| !is_certain && !outcome.violated.is_empty()) {
+            Some(option) => self.adopt(property, self.with_best_starts(property, option, outcome)),
+            None => outcome,
+        }
+    }
+
+    /// Lets replays begin as the verdict on linearizability does.
+    fn adopt(&self, property: &PropertyEntry, Started { outcome, starts }: Started) -> Outcome {
+        if property.id == properties::linearizability::ENTRY.id {
+            self.recorded.assumed_starts.extend(starts);
+        }
+        outcome
+    }
+
+    /// One start for all keys or one for each, whichever explains more. `outcome` is a violation.
+    fn with_best_starts(&self, property: &'static PropertyEntry, option: StartOption, outcome: Outcome) -> Started {
         let with_one = self.with_one_start(property, option, outcome.clone());
-        if with_one.violated.is_empty() {
+        if with_one.outcome.violated.is_empty() {
             return with_one;
         }
         if self.has_single_values() {
             let separate = self.with_resolved_starts(property, outcome);
-            let is_better =
-                separate.violated.len() < with_one.violated.len() || self.gets_further_in_a_key(&separate, &with_one);
+            let is_better = separate.outcome.violated.len() < with_one.outcome.violated.len()
+                || self.gets_further_in_a_key(&separate.outcome, &with_one.outcome);
             return if is_better { separate } else { with_one };
         }
         if self.history.begins_late() {
@@ -82,11 +111,12 @@ impl Prepared<'_> {
 
         // The store may not have been emptied. One value for all keys leaves none undecided, so it wins unless it explains less.
         let is_local = matches!(property.decide, Decide::EachObject(_));
+        let is_store = self.model.as_any().is::<Store>();
         if is_store || self.objects.len() < 2 || !is_local && !self.needs_separate_starts(option) {
             return with_one;
         }
         let separate = self.with_separate_starts(property, option, outcome);
-        if separate.violated == with_one.violated { with_one } else { separate }
+        if separate.outcome.violated == with_one.outcome.violated { with_one } else { separate }
     }
 
     /// What an absent key reads as, if that is only the guess of a reader.
@@ -135,12 +165,12 @@ impl Prepared<'_> {
         let outcome = self.judge_with(property, &*self.model, Shrink::Off, &budget);
 
         !outcome.violated.is_empty()
-            && self.with_one_start(property, option, outcome.clone()).violated
-                != self.with_separate_starts(property, option, outcome).violated
+            && self.with_one_start(property, option, outcome.clone()).outcome.violated
+                != self.with_separate_starts(property, option, outcome).outcome.violated
     }
 
     /// The outcome for the initial value, common to all keys, that explains most. `outcome` is a violation.
-    fn with_one_start(&self, property: &'static PropertyEntry, option: StartOption, outcome: Outcome) -> Outcome {
+    fn with_one_start(&self, property: &'static PropertyEntry, option: StartOption, outcome: Outcome) -> Started {
         let (name, first_key) = (option.0, outcome.violated[0].clone());
         let mut best = (None, outcome);
         for (start, other) in self.with_guesses(property, option, &first_key) {
@@ -152,7 +182,7 @@ impl Prepared<'_> {
                 );
                 let stopped = self.query.budget.stop.raised().filter(|_| !other.unknown.is_empty());
                 let kind = stopped.unwrap_or(CauseKind::MissingData);
-                return Outcome { verdict: Verdict::Unknown(Cause { kind, detail }), ..other };
+                return Outcome { verdict: Verdict::Unknown(Cause { kind, detail }), ..other }.into();
             }
             if !self.explains_more(&other, &best.1) {
                 continue;
@@ -164,11 +194,13 @@ impl Prepared<'_> {
             }
         }
         match best {
-            (Some(start), outcome) => outcome.premised(
-                "initial-value",
-                &format!("the initial value is not recorded; {start} explains the first reads, but not this"),
-            ),
-            (None, outcome) => outcome,
+            (Some(start), outcome) => {
+                let premise =
+                    format!("the initial value is not recorded; {start} explains the first reads, but not this");
+                let starts = self.keys().map(|key| (key.clone(), AssumedStart::Stated { name, value: start.clone() }));
+                Started { outcome: outcome.premised("initial-value", &premise), starts: starts.collect() }
+            }
+            (None, outcome) => outcome.into(),
         }
     }
 
@@ -209,7 +241,7 @@ impl Prepared<'_> {
         Budget { steps: Some(steps), ..self.query.budget.clone() }
     }
 
-    fn starting_with(&self, name: &str, start: &Value) -> Option<Box<dyn AnyModel>> {
+    pub(super) fn starting_with(&self, name: &str, start: &Value) -> Option<Box<dyn AnyModel>> {
         let options: Vec<_> = self.options.iter().cloned().chain([(name.to_owned(), start.clone())]).collect();
         build(self.entry, Options(&options), self.history).ok()
     }
@@ -262,7 +294,7 @@ impl Prepared<'_> {
     }
 
     /// The outcome for keys or registers in a history file. A key that is only valid if the store was not empty is unknown.
-    fn with_resolved_starts(&self, property: &'static PropertyEntry, outcome: Outcome) -> Outcome {
+    fn with_resolved_starts(&self, property: &'static PropertyEntry, outcome: Outcome) -> Started {
         let is_local = matches!(property.decide, Decide::EachObject(_)) && !self.history.has_concurrent_ties();
         let is_violated = |key: &Value| outcome.violated.binary_search(key).is_ok();
         // Explaining the violation may have used up the time, and that must not cost the verdict.
@@ -270,7 +302,7 @@ impl Prepared<'_> {
 
         let (starts, model) = self.resolve_starts(&|key| !is_local || is_violated(key), &budget);
         if model.warm.is_empty() {
-            return outcome;
+            return outcome.into();
         }
 
         let mut warm = self.only(self.keys().filter(|key| !is_local || model.warm.contains_key(key)));
@@ -287,11 +319,13 @@ impl Prepared<'_> {
         let mut excused = outcome.violated.clone();
         excused.retain(|key| violated.binary_search(key).is_err());
         let outcome = outcome.excusing(&excused, &separate_starts(self.entry.id));
-        if examples.is_empty() {
+        let outcome = if examples.is_empty() {
             outcome
         } else {
             Outcome { verdict: Verdict::Violated(examples), violated, ..outcome }
-        }
+        };
+        let starts = starts.by_key().map(|(key, start)| (key.clone(), AssumedStart::Resolved(start.clone())));
+        Started { outcome, starts: starts.collect() }
     }
 
     /// The outcome if each key may have had a value of its own.
@@ -300,15 +334,18 @@ impl Prepared<'_> {
         property: &'static PropertyEntry,
         option: StartOption,
         mut outcome: Outcome,
-    ) -> Outcome {
-        let Verdict::Violated(examples) = &mut outcome.verdict else { return outcome };
+    ) -> Started {
+        let Verdict::Violated(examples) = &mut outcome.verdict else { return outcome.into() };
         let mut excused = Vec::new();
+        let mut starts = BTreeMap::new();
         for (number, example) in examples.iter_mut().enumerate() {
             let key = example.partition.clone();
             let is_excused = if matches!(property.decide, Decide::EachObject(_)) {
                 let alone = self.only([&key]);
                 let violated = alone.outcome(property.id, vec![Verdict::Violated(vec![example.clone()])]);
-                match alone.with_one_start(property, option, violated).verdict {
+                let started = alone.with_one_start(property, option, violated);
+                starts.extend(started.starts);
+                match started.outcome.verdict {
                     Verdict::Violated(mut found) => {
                         *example = found.swap_remove(0);
                         false
@@ -327,7 +364,7 @@ impl Prepared<'_> {
                 .to_owned(),
             false => separate_starts(self.entry.id),
         };
-        outcome.excusing(&excused, &detail)
+        Started { outcome: outcome.excusing(&excused, &detail), starts }
     }
 
     /// The same query on some of the keys, in ascending order.

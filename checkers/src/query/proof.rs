@@ -37,14 +37,15 @@ impl Prepared<'_> {
         }
 
         if shown.len() > example.operations.len() {
-            example.minimal = false;
+            let is_context = |index: u32| example.because.iter().any(|it| it.kind == "context" && it.from == index);
+            example.minimal &= shown.iter().all(|&index| example.operations.contains(&index) || is_context(index));
             example.operations = Vec::from_iter(shown);
             example.operations.order_by_number(|&index| (self.history.operation(index).call, index));
             self.recount(property, example);
         }
     }
 
-    /// Transactions have no context and a recheck of their own. A part of a history has no times, and other indices.
+    /// Transactions have a recheck of their own. A part of a history has no times, and other indices.
     fn can_judge_alone(&self, property: &PropertyEntry, example: &Counterexample) -> bool {
         !self.has_transactions()
             && self.custom.is_none()

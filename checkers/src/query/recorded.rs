@@ -5,6 +5,7 @@
 //! - If clients record a value only when the call returns, a call that never returned wrote an unknown value.
 //! - A `drain` is a loop of dequeues. The model takes it for one step, which is only right if nothing ran beside it.
 
+use super::replay::AssumedStarts;
 use super::results::{Doubt, Readings, Trial, Unread};
 use super::{Prepared, Query, prepare, shapes};
 use crate::budget::Budget;
@@ -21,6 +22,7 @@ pub(super) struct Recorded {
     /// Changes that were refused.
     pub(super) refused: Vec<u32>,
     pub(super) readings: Readings,
+    pub(super) assumed_starts: AssumedStarts,
     /// Computed for the first violation.
     mismatch: OnceLock<Option<Doubt>>,
     /// By key, in ascending order: why a violation may be none.

@@ -2,13 +2,16 @@
 //! linearization gets.
 
 use super::Prepared;
+use super::starts::without_stand_in;
 use crate::budget::{Budget, Meter, Shrink};
 use crate::history::Value;
-use crate::models::{Transitions, prefixes};
+use crate::models::{AnyModel, Start, Transitions, prefixes};
 use crate::properties::{Subject, linearizability};
 use crate::search::problem::{Problem, Ties};
 use crate::search::{Answer, Engine, race, until};
 use crate::verdict::{Cause, CauseKind, Verdict};
+use std::collections::BTreeMap;
+use std::sync::{Mutex, PoisonError};
 
 /// How often the search is repeated with an earlier end. An engine may name a later return than the first that no order
 /// passes.
@@ -26,6 +29,31 @@ pub struct Replay {
     pub steps: Vec<(u32, String)>,
     /// The operation whose return no order passes; `None` if the order is complete.
     pub stuck: Option<u32>,
+}
+
+/// How a verdict takes a key to have started, although neither the history nor the query says so.
+#[derive(Clone)]
+pub(super) enum AssumedStart {
+    /// As if this model option were given.
+    Stated {
+        name: &'static str,
+        value: Value,
+    },
+    Resolved(Start),
+}
+
+/// By key: the starts that the check for linearizability has assumed.
+#[derive(Default)]
+pub(super) struct AssumedStarts(Mutex<BTreeMap<Value, AssumedStart>>);
+
+impl AssumedStarts {
+    pub(super) fn extend(&self, starts: BTreeMap<Value, AssumedStart>) {
+        self.0.lock().unwrap_or_else(PoisonError::into_inner).extend(starts);
+    }
+
+    fn of(&self, key: &Value) -> Option<AssumedStart> {
+        self.0.lock().unwrap_or_else(PoisonError::into_inner).get(key).cloned()
+    }
 }
 
 impl Prepared<'_> {
@@ -66,14 +94,16 @@ impl Prepared<'_> {
         })
     }
 
-    /// Replays an object from the model's initial state, with exact clocks. This is for display and is no verdict:
-    /// [`Prepared::check`] also allows for other initial states. `None` if there is no such key, if the model does not
+    /// Replays an object with exact clocks, from the initial state that [`Prepared::check`] has assumed for a violation of
+    /// linearizability, or else from the model's. This is for display and is no verdict. `None` if there is no such key, if the model does not
     /// support an operation, or if the meter runs out.
     pub fn replay(&self, key: &Value, meter: &mut Meter<'_>) -> Option<Replay> {
         let (_, indices) = &self.objects[self.objects.binary_search_by(|(other, _)| other.cmp(key)).ok()?];
         let stop = &self.query.budget.stop;
         let (order, stuck) = {
-            let (classes, mut table) = prefixes::prepare(&*self.model, self.history, indices, stop).ok()?;
+            let assumed = self.assumed_model(key);
+            let model = assumed.as_deref().unwrap_or(&*self.model);
+            let (classes, mut table) = prefixes::prepare(model, self.history, indices, stop).ok()?;
             longest(Problem::new(self.history, indices, &classes, &table, Ties::Exact), &mut table, meter)?
         };
         // The states of the search may be abstractions.
@@ -84,17 +114,28 @@ impl Prepared<'_> {
     #[doc(hidden)]
     pub fn replay_order(&self, key: &Value, order: Vec<u32>, meter: &mut Meter<'_>) -> Option<Replay> {
         self.objects.binary_search_by(|(other, _)| other.cmp(key)).ok()?;
-        let (classes, mut table) = self.model.prepare(self.history, &order, &self.query.budget.stop).ok()?;
-        let mut replay = Replay { initial: table.describe(0), steps: Vec::with_capacity(order.len()), stuck: None };
+        let assumed = self.assumed_model(key);
+        let model = assumed.as_deref().unwrap_or(self.model.of_key(key));
+        let (classes, mut table) = model.prepare(self.history, &order, &self.query.budget.stop).ok()?;
+
+        let initial = without_stand_in(&table.describe(0));
+        let mut replay = Replay { initial, steps: Vec::with_capacity(order.len()), stuck: None };
         let mut states = vec![0];
         for (index, class) in order.into_iter().zip(classes) {
             states = successors(&mut table, &states, class);
             let named: Vec<String> = states.iter().take(NAMED).map(|state| table.describe(*state)).collect();
             let text = named.join(" or ") + if states.len() > NAMED { " or …" } else { "" };
             meter.step((states.len() + text.len() / 64) as u64).and_then(|()| meter.hold(table.bytes())).ok()?;
-            replay.steps.push((index, text));
+            replay.steps.push((index, without_stand_in(&text)));
         }
         (!states.is_empty()).then_some(replay)
+    }
+
+    fn assumed_model(&self, key: &Value) -> Option<Box<dyn AnyModel>> {
+        match self.recorded.assumed_starts.of(key)? {
+            AssumedStart::Stated { name, value } => self.starting_with(name, &value),
+            AssumedStart::Resolved(start) => self.warm_model(&start, self.operations_on(key)),
+        }
     }
 }
 

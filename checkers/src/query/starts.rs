@@ -241,10 +241,14 @@ impl Prepared<'_> {
 
 /// Calls [`UNOBSERVED`] unknown wherever a proof mentions it.
 pub(super) fn remove_stand_in(example: &mut Counterexample) {
-    let quoted = Value::str(UNOBSERVED).to_string();
     for text in example.because.iter_mut().map(|step| &mut step.text).chain(&mut example.states) {
-        *text = text.replace(&quoted, "unknown").replace(quoted.trim_matches('"'), "…");
+        *text = without_stand_in(text);
     }
+}
+
+pub(super) fn without_stand_in(text: &str) -> String {
+    let quoted = Value::str(UNOBSERVED).to_string();
+    text.replace(&quoted, "unknown").replace(quoted.trim_matches('"'), "…")
 }
 
 impl Resolution {
@@ -268,6 +272,10 @@ impl Resolution {
 }
 
 impl Starts {
+    pub(super) fn by_key(&self) -> impl Iterator<Item = (&Value, &Start)> {
+        self.0.iter().map(|(key, resolution)| (key, &resolution.start))
+    }
+
     /// Whether another start of an operation's key may remove a violation that the operation is a part of.
     fn may_excuse(&self, history: &History, index: u32) -> bool {
         self.0.get(&history.operation(index).key).is_some_and(|resolution| match resolution.alternatives {

@@ -29,7 +29,8 @@ pub fn judge<M: Model>(model: &M, history: &History, found: &Counterexample) -> 
 pub fn core(found: &Counterexample) -> Vec<u32> {
     let is_context = |step: &Because| step.kind.contains("written") || step.kind.starts_with("removed");
     let writes = |index: u32| found.because.iter().any(|step| is_context(step) && step.to == Some(index));
-    found.operations.iter().copied().filter(|&index| !writes(index)).collect()
+    let is_evidence = |index: u32| found.because.iter().any(|step| step.kind == "evidence" && step.from == index);
+    found.operations.iter().copied().filter(|&index| !writes(index) && !is_evidence(index)).collect()
 }
 
 fn judge_step<M: Model>(model: &M, history: &History, found: &Counterexample, step: &Because) -> Result<(), String> {
@@ -88,6 +89,12 @@ fn judge_step<M: Model>(model: &M, history: &History, found: &Counterexample, st
                 && says(history.process(to.0))
                 && shown(found, from.0)
                 && shown(found, to.0)
+        }
+        ("evidence", Some(to)) => {
+            let is_source = writers(model, history, to).contains(&step.from)
+                || history.function(from.0) == "append"
+                || accesses(model, history, to).iter().any(|access| matches!(access, Access::Members(_)));
+            is_source && !precedes(to, from) && says(&quote(step.from)) && shown(found, from.0) && shown(found, to.0)
         }
         ("written-by", Some(to)) => {
             let writers = writers(model, history, from);

@@ -183,3 +183,45 @@ fn a_read_from_the_past_has_a_name_however_reads_overlap() {
     }
     assert!(entangled > 10, "{entangled}");
 }
+
+/// Operations of one client, one after the other.
+fn serial(operations: &[(&str, Value, Value)]) -> History {
+    let mut builder = HistoryBuilder::new();
+    for ((function, input, output), call) in operations.iter().cloned().zip((0..).step_by(2)) {
+        let (key, ret, completion) = ("k".into(), Some(call + 1), Completion::Ok(output));
+        builder.operation(Complete { process: "ann", function, key, input, call, ret, completion }).unwrap();
+    }
+    builder.finish()
+}
+
+#[test]
+fn the_contradicted_write_is_shown_as_context() {
+    let changes = [(("put", int(2)), int(2)), (("delete", NIL), NIL)];
+    for ((function, input), newer) in changes {
+        // The valid reads make the history too long for an explanation by search.
+        for padding in [0, 3_000] {
+            let mut operations = vec![("put", int(1), NIL), (function, input.clone(), NIL)];
+            operations.extend(std::iter::repeat_n(("get", NIL, newer.clone()), padding + 1));
+            operations.push(("get", NIL, int(1)));
+
+            let example = counterexample(&serial(&operations), &Query::default()).unwrap();
+            assert!(example.operations.contains(&1) && example.operations.len() <= 4, "{example:#?}");
+            let is_context = example.because.iter().any(|step| step.kind == "context" && step.from == 1);
+            assert_eq!(is_context, example.operations.len() == 4, "{example:#?}");
+        }
+    }
+}
+
+#[test]
+fn a_replay_begins_as_the_verdict_does() {
+    for (read, write, start) in [("read", "write", int(5)), ("get", "put", int(5)), ("get", "put", "".into())] {
+        let operations = [(read, NIL, start.clone()), (write, int(1), NIL), (write, int(2), NIL), (read, NIL, int(1))];
+        let (history, query) = (serial(&operations), Query::default());
+        let prepared = prepare(&history, &query).unwrap();
+        let Verdict::Violated(examples) = prepared.check("linearizable").unwrap().verdict else { panic!("{start}") };
+        assert_eq!(examples[0].failed_at, Some(3));
+
+        let replay = prepared.replay(&examples[0].partition, &mut query.budget.meter()).unwrap();
+        assert_eq!((replay.initial, replay.stuck, replay.steps.len()), (start.to_string(), Some(3), 3));
+    }
+}

@@ -331,7 +331,7 @@ impl<'a> Probe<'a> {
 }
 
 pub(super) fn of_example(violation: &Violation) -> impl Iterator<Item = OperationId> {
-    // A transaction that only shows the version order has no part in the anomaly.
+    // An operation that only shows the version order, or where a value came from, has no part in the anomaly.
     let is_evidence = |index: u64| violation.because.iter().any(|step| step.kind == "evidence" && step.from == index);
     let indices = violation.operations.iter().map(|operation| operation.index);
     indices.filter(move |index| !is_evidence(*index)).map(|index| index as usize)

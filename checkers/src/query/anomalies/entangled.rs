@@ -14,9 +14,11 @@ use super::legal::MAX_STEPS;
 use super::{Violated, reads, updates};
 use crate::explain::{AnomalyName, Conclusion};
 use crate::history::Value;
+use crate::isolation::LevelScope;
 use crate::models::Access;
 use crate::order::Sort;
 use crate::query::Prepared;
+use crate::query::transactions::level_of;
 use std::cmp::Reverse;
 
 /// Each read that is tried costs a search.
@@ -26,7 +28,9 @@ impl Prepared<'_> {
     pub(super) fn entangled(&self, object: &Violated<'_>) -> Option<Conclusion> {
         if self.has_transactions() {
             // A level without real time or sessions allows stale reads.
-            let is_ordered = object.example.because.iter().any(|step| matches!(step.kind, "realtime" | "session"));
+            let is_ordered = object.example.because.iter().any(|step| matches!(step.kind, "realtime" | "session"))
+                || object.is_seeded()
+                    && level_of(object.property).is_some_and(|level| level.scope != LevelScope::Plain);
             let stale = |object: &Violated<'_>, read| {
                 reads::anomaly(object, read).filter(|it| it.name() == AnomalyName::StaleRead && !is_skewed(object, it))
             };

@@ -12,9 +12,10 @@
 //!
 //! [`reads`] has the definitions for values and sets, [`deliveries`] for queues and stacks, and [`locks`] for locks. [`entangled`]
 //! has those that apply if no other does. [`legal`]
-//! finds the results that an operation could have returned, among the [`candidates`].
+//! finds the results that an operation could have returned, among the [`candidates`]. [`context`] adds the write that it contradicts.
 
 mod candidates;
+mod context;
 mod deliveries;
 mod entangled;
 mod ids;
@@ -104,10 +105,14 @@ impl Prepared<'_> {
 
         let is_final = is_final(self.history, example.because[position].kind, has_name);
         let defined = if is_final { None } else { object.occurrence(self.entry.family) };
-        let newly_named = if defined.is_some() || has_name { None } else { self.entangled(&object) };
+        // The name of a cycle behind a seeding transaction gives way to that of a stale read, which baselines may have.
+        let is_settled = defined.is_some() || has_name && !object.is_seeded();
+        let newly_named = if is_settled { None } else { self.entangled(&object) };
         let renamed = newly_named.or_else(|| object.as_lost_update(defined.as_ref()?));
         let former_mark = renamed.as_ref().map(|renamed| renamed.formerly(defined.as_ref().unwrap_or(&stated).name()));
         let mut defined = renamed.or(defined);
+        let has_context = !self.has_transactions() && self.custom.is_none();
+        let context = has_context.then(|| context::of_contradicted_write(&object, defined.as_ref().unwrap_or(&stated)));
 
         let culprit = defined.as_ref().or(has_name.then_some(&stated)).map(|conclusion| conclusion.operation);
         let legal = self.legal_results(&object, culprit).filter(LegalResults::are_several);
@@ -129,6 +134,7 @@ impl Prepared<'_> {
             conclusion.sentence = conclusion.sentence.cite(loss.from, format!("; {}", loss.text));
         }
 
+        example.because.extend(context.into_iter().flatten());
         if is_defined {
             example.because.retain(|step| step.kind != "anomaly" && !Conclusion::is_part(step.kind));
             example.because.extend(former_mark.flatten());
@@ -198,6 +204,11 @@ impl Violated<'_> {
     /// Whether the argument rests on a start state that was inferred from the operations.
     fn infers_start(&self) -> bool {
         self.example.because.iter().any(|step| step.kind == "initial-value")
+    }
+
+    /// Whether the argument is a cycle behind a seeding transaction.
+    fn is_seeded(&self) -> bool {
+        self.example.because.iter().any(|step| step.kind == Conclusion::FORMERLY_UNNAMED)
     }
 
     /// Whether the object starts in the state that the model and its options give.

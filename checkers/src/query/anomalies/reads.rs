@@ -44,6 +44,27 @@ pub(super) fn anomaly(object: &Violated<'_>, read: u32) -> Option<Conclusion> {
     })
 }
 
+/// The last write that may explain why `witness` saw another value than the wrong operation, unless one is shown or cited.
+pub(super) fn unshown_source(object: &Violated<'_>, conclusion: &Conclusion, witness: u32) -> Option<u32> {
+    let (wrong, newer) = observations(object, conclusion.operation).into_iter().find_map(|wrong| {
+        match events(object, witness, &wrong.place).pop()?.effect {
+            Effect::Saw(newer) if newer != wrong.value => Some((wrong, newer)),
+            _ => None,
+        }
+    })?;
+
+    let events = object.not_after(witness).flat_map(|index| events(object, index, &wrong.place));
+    let sources = events.filter(|event| match &event.effect {
+        Effect::Wrote(value) => *value == newer,
+        Effect::Appended(tail) => contains(&newer, tail) && !contains(&wrong.value, tail),
+        Effect::Saw(_) | Effect::Unknown => false,
+    });
+    let sources = Vec::from_iter(sources.map(|event| event.index));
+
+    let is_shown = sources.iter().any(|&source| object.is_shown(source) || conclusion.cites(source));
+    sources.into_iter().max_by_key(|&source| object.history.operation(source).call).filter(|_| !is_shown)
+}
+
 /// What an operation read and wrote; `None` if it may have written anything.
 fn accesses(object: &Violated<'_>, index: u32) -> Option<Vec<Access>> {
     let Violated { history, model, .. } = *object;

@@ -3,8 +3,10 @@
 use super::axioms;
 use super::generate::history;
 use super::oracle::{End, Step, Txn};
+use causet_checkers::explain::Conclusion;
 use causet_checkers::isolation::{IsolationAnalysis, LEVELS, Level};
-use causet_checkers::verdict::Verdict;
+use causet_checkers::verdict::{Counterexample, Verdict};
+use causet_checkers::{Query, prepare};
 
 const KEYS: [&str; 4] = ["x", "y", "z", "t"];
 
@@ -69,4 +71,52 @@ fn anomalies_violate_the_levels_that_forbid_them() {
             );
         }
     }
+}
+
+const WRITE_SKEW: [&str; 2] = ["b @2-9: r y 20, w x 11", "c @2-9: r x 10, w y 21"];
+const READ_SKEW: [&str; 2] = ["b @2-9: r x 10, r y 21", "c @2-9: w x 11, w y 21"];
+const LONG_FORK: [&str; 4] = ["b @2-9: w x 11", "c @2-9: w y 21", "d @2-9: r x 11, r y 20", "e @2-9: r x 10, r y 21"];
+
+fn counterexample(lines: &[&str], property: &str) -> Counterexample {
+    let history = history(&Vec::from_iter(lines.iter().copied().map(transaction)), |_| false);
+    let query = Query { property, ..Query::default() };
+    match prepare(&history, &query).unwrap().for_report().check(property).unwrap().verdict {
+        Verdict::Violated(mut examples) => examples.remove(0),
+        verdict => panic!("{property}: {verdict:?}"),
+    }
+}
+
+fn anomaly(example: &Counterexample) -> String {
+    Conclusion::among(&example.steps()).unwrap().anomaly
+}
+
+#[test]
+fn a_seeding_transaction_is_context_and_changes_no_name() {
+    for (lines, name) in [(&WRITE_SKEW[..], "write-skew"), (&READ_SKEW, "fractured-read"), (&LONG_FORK, "long-fork")] {
+        let unseeded = Vec::from_iter(lines.iter().map(|line| line.replace(" 10", " nil").replace(" 20", " nil")));
+        let unseeded = Vec::from_iter(unseeded.iter().map(String::as_str));
+        let weaker = (name != "write-skew").then_some("snapshot-isolation");
+
+        for property in ["serializable", "strict-serializable"].into_iter().chain(weaker) {
+            assert_eq!(anomaly(&counterexample(&unseeded, property)), name, "{property}");
+
+            let example = counterexample(&[&["a @0-1: w x 10, w y 20"], lines].concat(), property);
+            let marked = |kind| Vec::from_iter(example.because.iter().filter(|it| it.kind == kind).map(|it| it.from));
+            assert_eq!(anomaly(&example), name, "{property}: {example:#?}");
+            assert_eq!((marked("context"), marked("excerpt")), (vec![0], vec![]), "{example:#?}");
+            assert_eq!((example.operations.len(), marked(Conclusion::FORMERLY_UNNAMED).len()), (lines.len() + 1, 1));
+        }
+    }
+}
+
+#[test]
+fn a_concurrent_writer_is_no_seed() {
+    let example = counterexample(&[&["a @0-9: w x 10, w y 20"], &WRITE_SKEW[..]].concat(), "serializable");
+    assert_eq!(anomaly(&example), "no-valid-order");
+}
+
+#[test]
+fn a_stale_read_after_a_seeding_transaction_keeps_its_released_id() {
+    let lines = ["a @0-1: w x 10, w y 20", "b @2-3: w x 11", "c @4-5: r x 10"];
+    assert_eq!(anomaly(&counterexample(&lines, "strict-serializable")), "stale-read");
 }

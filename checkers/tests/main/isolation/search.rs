@@ -242,7 +242,8 @@ fn a_counterexample_is_violated_by_itself() {
                 |step| !matches!(step, Step::Read(key, seen) if seen.iter().any(|&value| is_hidden(*key, value))),
             );
         }
-        if found[0].because[0].text.contains("no order") && shown.len() <= 16 {
+        let is_seeded = found[0].because.iter().any(|step| step.kind == "context");
+        if (is_seeded || found[0].because[0].text.contains("no order")) && shown.len() <= 16 {
             searched += 1;
             assert!(!Executions::exist(&shown, level), "seed {seed}: {found:#?}");
         }
