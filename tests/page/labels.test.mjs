@@ -103,3 +103,25 @@ test("a compact counterexample has its labels in its bars", () => visit(check(hi
 test("the heading says which property holds", () => visit(VALID["one key"], 1280, async (page) => {
   assert.equal(await page.locator("h1").innerText(), "holds: linearizable kv");
 }));
+
+for (const [name, length] of Object.entries({ concurrent: 1e6, "short-lived": 25 })) {
+  test(`a counterexample opens legibly among thousands of ${name} processes`, () => {
+    const crowd = Array.from({ length: 2000 }, (_, at) => operation(`p${at}`, "read", 1, 10 * at + 10, 10 * at + 10 + length));
+    const writes = [operation("w", "write", 1, 0, 1), operation("w", "write", 2, 30_000, 30_001)];
+    return visit(check([...writes, ...crowd, operation("z", "read", 1, 30_002, 30_003)]), 1280, async (page) => {
+      const { height, bars } = await drawing(page);
+      assert.ok(height < 800);
+      assert.deepEqual(bars.filter(({ color }) => color === "bad-fill").map(({ label }) => label), ["write 1", "write 2", "read → 1 ✗"]);
+
+      await page.getByRole("button", { name: "Show all processes" }).click();
+      assert.ok((await drawing(page)).height > height);
+    });
+  });
+}
+
+test("the states begin with the initial value that the verdict assumes", () => {
+  const operations = [operation("a", "read", 5, 0, 1), operation("a", "write", 1, 2, 3), operation("a", "write", 2, 4, 5), operation("a", "read", 1, 6, 7)];
+  return visit(check(operations), 1280, async (page) => {
+    assert.match(await page.locator("table.order").innerText(), /at first\s+5\s.*read → 1\s+no order can include it/s);
+  });
+});

@@ -18,6 +18,8 @@ const LEGEND = [
 const HISTORY_KEYS = "Drag to pan, Ctrl + wheel to zoom. Keys: arrows select, + − 0 zoom, [ ] step, c counterexample.";
 /** Keys in the menu; others are reached by their operations. */
 const MENU = 2000;
+/** The most lanes that fit on a screen with their labels. */
+const CROWD = 32;
 
 export class HistoryView {
   view = new Viewport(() => this.repaint());
@@ -30,6 +32,7 @@ export class HistoryView {
   legend = html("p", { class: "legend" });
   found = html("output");
   keyMenu = html("select");
+  showAll = button("Show all processes", () => this.arrange(this.scene.key, this.scene.timed));
   /** @type {Operation | undefined} */
   selected;
   /** @type {import("./data.js").Mark | undefined} */
@@ -129,8 +132,8 @@ export class HistoryView {
     const jump = button(columns.marks.length > 1 ? `Next of ${counted(columns.marks.length, "counterexample")}` : "Jump to the counterexample", () => this.next());
     jump.className = "alarm";
     fill(this.tools, [
-      histories.length > 1 && choice, columns.marks.length > 0 && jump, columns.keys.length > 1 && this.keyMenu, search, this.found,
-      html("span", { class: "gap" }), run.times.length > 0 && toggle("Real time", (timed) => this.arrange(this.scene.key, timed)), this.view.buttons(),
+      histories.length > 1 && choice, columns.marks.length > 0 && jump, this.showAll, columns.keys.length > 1 && this.keyMenu, search, this.found,
+      html("span", { class: "gap" }), run.times.length > 0 && toggle("Real time", (timed) => this.arrange(this.scene.key, timed, this.scene.focus)), this.view.buttons(),
     ]);
     const signs = LEGEND.map(([name, text, occurs]) => occurs(columns) && html("span", { class: name }, text));
     fill(this.legend, [...signs, run.isUnordered && "Only the order within each process is known."]);
@@ -139,21 +142,23 @@ export class HistoryView {
     const others = allHistories > histories.length ? ` The page has ${histories.length} of ${count(allHistories)} histories.` : "";
     this.note.textContent = `${shown < columns.total ? part : `All ${counted(shown, "operation")} of ${columns.name}.`}${others} ${HISTORY_KEYS}`;
     if (run !== this.scene.run) this.scene = new Scene(run, -1, false);
+    this.showAll.hidden = !this.scene.focus;
     this.rewind();
     this.refresh();
     if (columns.marks.length > 0) this.jump(columns.marks[0]);
     else this.inspect();
   }
 
-  /** Changes the key or the axis, and keeps the same operations in view. @param {number} key @param {boolean} timed */
-  arrange(key, timed) {
+  /** Changes the key, the axis or the processes, and keeps the same operations in view. @param {number} key @param {boolean} timed @param {Set<number>} [focus] */
+  arrange(key, timed, focus) {
     const { view, scene: old } = this;
-    const visible = key === old.key ? old.operations.filter(({ from, to }) => from >= view.from && to <= view.to) : [];
-    this.scene = new Scene(old.run, key, timed);
+    const visible = key === old.key && (!focus || focus === old.focus) ? old.operations.filter(({ from, to }) => from >= view.from && to <= view.to) : [];
+    this.scene = new Scene(old.run, key, timed, focus);
+    this.showAll.hidden = !focus;
     this.keyMenu.selectedIndex = key + 1;
     if (key >= 0 && this.selected?.key !== key) this.selected = undefined;
     this.rewind();
-    if (visible.length === old.operations.length) view.whole();
+    if (visible.length === old.operations.length && !old.focus) view.whole();
     else if (visible.length > 0) this.fit(visible, 0);
     this.refresh();
     this.inspect();
@@ -197,12 +202,22 @@ export class HistoryView {
     const operations = mark.operations.flatMap((index) => run.byIndex.get(index) ?? []);
     if (operations.length === 0) return;
     const key = run.columns.keys.length > 1 && operations.every(({ key }) => key === operations[0].key) ? operations[0].key : -1;
-    if (key !== shown) this.arrange(key, timed);
+    if (key !== shown || this.scene.focus) this.arrange(key, timed);
+    if (this.isCrowdedOut(operations)) this.arrange(key, timed, new Set(operations.map(({ at }) => run.columns.process[at])));
     this.mark = mark;
     this.calloutRows = 0;
     this.selected = run.byIndex.get(mark.failed ?? -1) ?? operations.at(-1);
     this.fit(operations, 4);
     this.inspect();
+  }
+
+  /** Whether other processes push these operations off the screen, or so far apart that no label is legible. @param {Operation[]} operations */
+  isCrowdedOut(operations) {
+    const { scene } = this;
+    const processes = new Set(scene.operations.map(({ at }) => scene.run.columns.process[at]));
+    const places = operations.map(({ call }) => scene.places[scene.event(call)]);
+    const range = places.reduce((a, b) => Math.max(a, b)) - places.reduce((a, b) => Math.min(a, b));
+    return scene.lanes.length > CROWD || (processes.size > CROWD && range > this.legibleRange());
   }
 
   /** Follows a link. @param {number} number @param {string | null} card @param {number} index */
@@ -247,6 +262,7 @@ export class HistoryView {
     if (!operation) return;
     const { view } = this;
     if (this.scene.key >= 0 && this.scene.key !== operation.key) this.arrange(-1, this.scene.timed);
+    else if (!this.scene.has(operation)) this.arrange(this.scene.key, this.scene.timed);
     const width = view.to - view.from;
     if (operation.to - operation.from < width / 400) this.fit([operation], 20);
     else if (operation.from < view.from || Math.min(operation.to, operation.from + width / 2) > view.to) view.show(operation.from - width / 2, operation.from + width / 2);
@@ -327,7 +343,7 @@ export class HistoryView {
       const { scene, view, selected, mark, calloutRows } = this;
       const present = (/** @type {number | null} */ index) => {
         const operation = scene.run.byIndex.get(index ?? -1);
-        return operation && (scene.key < 0 || operation.key === scene.key) ? [operation] : [];
+        return operation && scene.has(operation) ? [operation] : [];
       };
       const marked = (mark?.operations ?? []).flatMap(present);
       this.calloutRows = paint(this.canvas, { scene, view, selected, marked, failed: present(mark?.failed ?? null)[0], key: this.key(), calloutRows });

@@ -99,16 +99,18 @@ function spread(order, end) {
   });
 }
 
-/** The operations of one key or of all, placed. */
+/** The operations of one key or of all, and of some processes or of all, placed. */
 export class Scene {
-  /** @param {Run} run @param {number} key -1: all. @param {boolean} timed */
-  constructor(run, key, timed) {
+  /** @param {Run} run @param {number} key -1: all. @param {boolean} timed @param {Set<number>} [focus] The only processes to show. */
+  constructor(run, key, timed, focus) {
     this.run = run;
     this.key = key;
     this.timed = timed;
-    this.operations = key < 0 ? run.operations : run.operations.filter((operation) => operation.key === key);
-    /** The ranks of one key's calls and returns; null with all keys, where no rank is skipped. */
-    this.ranks = key < 0 ? null : Float64Array.from(new Set(this.operations.flatMap(({ call, ret }) => (ret < Infinity ? [call, ret] : [call])))).sort();
+    this.focus = focus;
+    const isWhole = key < 0 && !focus;
+    this.operations = isWhole ? run.operations : run.operations.filter((operation) => this.has(operation));
+    /** The ranks of their calls and returns; null if no rank is skipped. */
+    this.ranks = isWhole ? null : Float64Array.from(new Set(this.operations.flatMap(({ call, ret }) => (ret < Infinity ? [call, ret] : [call])))).sort();
     const [first, last] = this.ranks ? [this.ranks[0], this.ranks[this.ranks.length - 1]] : [0, run.last];
     this.lanes = this.pack();
     /** The place of each event (a call or a return) on the order axis, and then the end of the axis. */
@@ -136,6 +138,11 @@ export class Scene {
       return { label, row, from: from < first ? this.start : this.x(from), to: to > last ? this.end : this.x(to) };
     });
     this.faultRows = ends.filter((end) => end > -Infinity).length;
+  }
+
+  /** @param {Operation} operation */
+  has({ key, at }) {
+    return (this.key < 0 || key === this.key) && (this.focus?.has(this.run.columns.process[at]) ?? true);
   }
 
   /** The label of an operation. @param {Operation} operation */

@@ -178,7 +178,10 @@ class Painter {
   /** The steps in view, with one more on each side; none if they are too dense. */
   steps() {
     const { scene, view, key } = this.picture;
-    const order = scene.run.orders[key] ?? [];
+    const whole = scene.run.orders[key] ?? [];
+    const { state } = scene.run.columns;
+    // A step of a hidden process matters only if it changes the state.
+    const order = scene.focus ? whole.filter((step, at) => scene.has(step) || state[step.at] !== state[whole[at - 1]?.at]) : whole;
     const [first, last] = [view.from, view.to].map((edge) => bisect(order.length, (at) => scene.x(order[at].point) < edge));
     const start = Math.max(first - 1, 0);
     return { order, start, shown: last - first > this.width / 5 ? null : order.slice(start, last + 1) };
@@ -193,7 +196,7 @@ class Painter {
     const hint = key < 0 ? "select an operation" : keys[key].initial === null ? "no order is known" : !shown && "zoom in";
     if (hint || !shown) return this.write(`${hint}`, "dim", 0, this.width, y + ROW / 2);
     const stuck = scene.run.stuck(key);
-    const end = stuck ? this.x(stuck.to) : this.width;
+    const end = stuck ? this.x(scene.has(stuck) ? stuck.to : scene.x(stuck.ret)) : this.width;
     const changes = [{ x: 0, text: start === 0 ? (scene.run.stateBefore(key, 0) ?? "") : "" }];
     for (const operation of shown) {
       if (state[operation.at] !== changes.at(-1)?.text) changes.push({ x: this.x(scene.x(operation.point)), text: state[operation.at] });
@@ -205,12 +208,12 @@ class Painter {
       this.write(text, "ink", x, to, y + ROW / 2);
     });
     if (stuck) {
-      this.box("bad", end - 1, y, 2, this.y(stuck) - y);
+      this.box("bad", end - 1, y, 2, (scene.has(stuck) ? this.y(stuck) : this.at.height) - y);
       this.write("no order gets past here", "bad", end, this.width, y + ROW / 2);
     }
     if (selected && order.includes(selected)) this.box("good", this.x(scene.x(selected.point)), y, 1.5, this.y(selected) - y);
     pen.beginPath();
-    for (const operation of shown) if (scene.x(operation.point) <= operation.to) pen.lineTo(this.x(scene.x(operation.point)), this.y(operation));
+    for (const operation of shown) if (scene.has(operation) && scene.x(operation.point) <= operation.to) pen.lineTo(this.x(scene.x(operation.point)), this.y(operation));
     Object.assign(pen, { strokeStyle: this.colors.good, lineWidth: 1, globalAlpha: 0.4 });
     pen.stroke();
     pen.globalAlpha = 1;
@@ -221,7 +224,7 @@ class Painter {
     const { pen, picture: { scene } } = this;
     Object.assign(pen, { fillStyle: this.colors.good, strokeStyle: this.colors.paper, lineWidth: 1 });
     for (const operation of new Set([...this.distinct, ...(this.steps().shown ?? [])])) {
-      if (Number.isNaN(operation.point) || scene.x(operation.point) > operation.to) continue;
+      if (!scene.has(operation) || Number.isNaN(operation.point) || scene.x(operation.point) > operation.to) continue;
       pen.beginPath();
       pen.arc(this.x(scene.x(operation.point)), this.y(operation), Math.min(3.5, this.thick / 2), 0, 7);
       pen.fill();
@@ -344,7 +347,7 @@ export function paintOverview(canvas, scene) {
   pen.fillStyle = colors.bad;
   for (const index of scene.run.columns.marks.flatMap((mark) => mark.operations)) {
     const operation = scene.run.byIndex.get(index);
-    if (!operation || (scene.key >= 0 && operation.key !== scene.key)) continue;
+    if (!operation || !scene.has(operation)) continue;
     if (isSparse) draw(operation);
     else pen.fillRect(x(operation.from) - 1, 0, 2, HEIGHT);
   }
