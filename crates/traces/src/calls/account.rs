@@ -15,14 +15,14 @@
 //! Apart from batches and jobs, each trace is judged alone. So the account needs no healthy traces, and the stated family has the
 //! same one however traces are divided.
 
-use super::Family;
 use super::blame::{Because, Blame};
 use super::call::FAR;
 use super::idle::IdleTimes;
 use super::inner_errors::InnerErrors;
 use super::reduction::reduce;
 use super::retries::Retries;
-use super::timeouts::promptly;
+use super::timeouts::{is_timer, promptly};
+use super::{Failures, Family};
 use crate::store::{SpanKind, SpanStore, StatusCode, StoredSpan};
 use fixedbitset::FixedBitSet;
 
@@ -153,6 +153,15 @@ impl Account {
     /// The span that timed out because this one took so long.
     pub fn timed_out<'a>(&self, span: StoredSpan<'a>) -> Option<StoredSpan<'a>> {
         self.blame.timed_out.get(&span.index()).map(|waiting| span.store().span(*waiting))
+    }
+
+    /// Whether anything shows that a span ended at a deadline: its error, that of a caller, or its round duration. A handler that
+    /// crashes also ends before its calls do.
+    #[doc(hidden)]
+    pub fn shows_deadline(&self, calls: &Family, failures: &Failures, span: StoredSpan<'_>) -> bool {
+        let callers = calls.upwards(span).take(FAR);
+        let mut errors = callers.flat_map(|span| [Some(span), self.inner_error(span)]).flatten();
+        is_timer(span) || errors.any(|span| failures.has_timed_out(span))
     }
 
     /// The first span with the error of an origin. One that only took too long has none; then it is the span that timed out.

@@ -5,7 +5,7 @@
 use super::call::FAR;
 use super::failure::Ending;
 use super::retries::Retries;
-use super::{Account, Failures, Family};
+use super::{Failures, Family};
 use crate::statistics::{covered, grouped};
 use crate::store::{SpanKind, StoredSpan};
 
@@ -36,15 +36,6 @@ impl Failures {
     #[doc(hidden)]
     pub fn has_timed_out(&self, span: StoredSpan<'_>) -> bool {
         matches!(self.ending(span), Ending::TimedOut | Ending::Deadline)
-    }
-
-    /// Whether anything shows that a span ended at a deadline: its error, that of a caller, or its round duration. A handler that
-    /// crashes also ends before its calls do.
-    #[doc(hidden)]
-    pub fn shows_deadline(&self, calls: &Family, account: &Account, span: StoredSpan<'_>) -> bool {
-        let mut errors =
-            calls.upwards(span).take(FAR).flat_map(|span| [Some(span), account.inner_error(span)]).flatten();
-        is_timer(span) || errors.any(|span| self.has_timed_out(span))
     }
 
     /// How a failed span was ended from the top of its trace, if it was. `calls` is a reduced family.

@@ -92,7 +92,7 @@ impl Failure {
             address: remote_address(&reason),
             is_survived: delay_ns <= step.request.duration_ns / 10 && account.is_survived(calls.family, span),
             is_overlong: waiter.is_some() && !span.has_failed(),
-            has_deadline: waiter.is_some_and(|waiter| calls.failures.shows_deadline(calls.family, account, waiter)),
+            has_deadline: waiter.is_some_and(|waiter| account.shows_deadline(calls.family, &calls.failures, waiter)),
             is_unanswered: step.children.is_empty(),
             is_decisive: root.is_some_and(|root| account.origin(calls.all_spans.outcome(root)).index() == span.index()),
             is_of_request: calls.databases.runs_statement(span) || waits_for_pool,
