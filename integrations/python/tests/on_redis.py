@@ -256,6 +256,7 @@ exec(sys.argv[3])
 """
 TERMINATE = "signal.raise_signal(signal.SIGTERM)"
 CHAIN = "old = signal.signal(signal.SIGTERM, lambda *args: callable(old) and old(*args))"
+CHAIN_OR_EXIT = "old = signal.signal(signal.SIGTERM, lambda *args: old(*args) if callable(old) else sys.exit(9))"
 
 
 @pytest.mark.parametrize(
@@ -266,6 +267,7 @@ CHAIN = "old = signal.signal(signal.SIGTERM, lambda *args: callable(old) and old
         ("signal.signal(signal.SIGTERM, lambda *_: os._exit(5))", TERMINATE, 5, True),
         ("signal.signal(signal.SIGTERM, signal.SIG_IGN)", TERMINATE, 0, True),
         ("", f"{CHAIN}; {TERMINATE}", 0, True),
+        ("", f"{CHAIN_OR_EXIT}; {TERMINATE}", 9, True),
         ("exporter.export = lambda _: threading.Event().wait()", "os._exit(7)", 7, False),
         ("exporter.export = lambda _: threading.Event().wait()", TERMINATE, -signal.SIGTERM, False),
     ],

@@ -74,6 +74,12 @@ fn a_local_address_may_be_another_server_on_each_host() {
 }
 
 #[test]
+fn a_counter_that_reaches_the_value_of_another_host_shows_no_shared_server() {
+    let steps = "SET n 1 | DEL n -> 0 | INCR n -> 1 | GET n -> 1 | SET k 5 | GET k -> null";
+    assert_eq!(result(&on_hosts(steps, "abbbab", "localhost"), &set("database")).answer, Unknown);
+}
+
+#[test]
 fn no_traffic_on_two_sidecars_is_violated() {
     for seed in 0..crate::sized(40, 1000) {
         let mut random = Random::new(seed);

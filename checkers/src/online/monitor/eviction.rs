@@ -2,7 +2,7 @@
 //!
 //! The operations of a forgotten key are a known loss. If the key returns, a violation that they may explain is unknown, and so is
 //! a result that only they could refute: after `put 1`, the eviction, and `get → 7`, nothing can tell that the read is wrong.
-//! Keys that never return, such as those of sessions, cost no verdict.
+//! Keys that never return, such as those of sessions, cost no verdict until millions of them fill the filters.
 
 use super::Monitor;
 use crate::history::{OPEN, Value};

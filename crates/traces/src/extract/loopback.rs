@@ -10,7 +10,7 @@ use crate::store::Any;
 use causet_checkers::history::{Loss, OPEN, Status, Value};
 use causet_checkers::order::Sort;
 use std::collections::{BTreeMap, BTreeSet};
-use std::hash::{BuildHasher, BuildHasherDefault, DefaultHasher};
+use std::hash::{BuildHasher, BuildHasherDefault, DefaultHasher, Hash};
 use std::net::IpAddr;
 use std::ops::Range;
 use std::sync::Arc;
@@ -45,6 +45,8 @@ pub(super) fn local_host<'a>(reader: &Reader<'a>, call: &ClientCall) -> Option<&
 /// Where one value of one key was used, and when first.
 #[derive(Default)]
 struct Whereabouts {
+    /// The hash of the key.
+    key: u64,
     /// By place: the earliest start of a write.
     writes: Vec<(Arc<str>, u64)>,
     /// By place: the earliest end of a read.
@@ -57,6 +59,12 @@ pub(super) struct LocalServers {
     hosts: BTreeSet<Arc<str>>,
     /// By the hash of a key and a value.
     values: BTreeMap<u64, Whereabouts>,
+    /// The hashes of keys on which a host may have reached another's value by itself, as with `INCR`.
+    computed_keys: BTreeSet<u64>,
+}
+
+fn hash(of: impl Hash) -> u64 {
+    BuildHasherDefault::<DefaultHasher>::default().hash_one(of)
 }
 
 impl LocalServers {
@@ -81,14 +89,22 @@ impl LocalServers {
                     (Effect::Get { key, .. }, Some(value)) if call.status == Status::Ok && !value.is_nil() => {
                         (&**key, value.clone(), false)
                     }
+                    (Effect::Update { key, argument: Some(_), .. }, _) => {
+                        if !is_partial || self.computed_keys.len() < MAX_STREAMED_VALUES {
+                            self.computed_keys.insert(hash(&**key));
+                        }
+                        continue;
+                    }
                     _ => continue,
                 };
-                let hash = BuildHasherDefault::<DefaultHasher>::default().hash_one((key, reader.loosely(&value)));
-                if is_partial && self.values.len() >= MAX_STREAMED_VALUES && !self.values.contains_key(&hash) {
+                let id = hash((key, reader.loosely(&value)));
+                let is_full = self.values.len().max(self.computed_keys.len()) >= MAX_STREAMED_VALUES;
+                if is_partial && is_full && !self.values.contains_key(&id) {
                     continue;
                 }
 
-                let known = self.values.entry(hash).or_default();
+                let known = self.values.entry(id).or_default();
+                known.key = hash(key);
                 let (uses, time) =
                     if is_write { (&mut known.writes, span.start()) } else { (&mut known.reads, span.end()) };
                 match uses.iter_mut().find(|(other, _)| other == place) {
@@ -104,7 +120,8 @@ impl LocalServers {
         self.hosts.iter().nth(1)?;
 
         let mut groups = HostGroups::default();
-        for Whereabouts { writes, reads } in self.values.values() {
+        let evidence = self.values.values().filter(|value| !self.computed_keys.contains(&value.key));
+        for Whereabouts { writes, reads, .. } in evidence {
             let [(writer, written)] = &writes[..] else { continue };
             // A host that had the value before this write has it from elsewhere.
             for (reader, _) in reads.iter().filter(|(_, read)| read >= written) {

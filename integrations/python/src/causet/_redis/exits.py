@@ -28,9 +28,11 @@ def surround_termination(farewell: Farewell) -> bool:
     if threading.current_thread() is not threading.main_thread():
         return False
 
+    current_handler = signal.getsignal
+
     def terminate(number: int, _frame: object) -> None:
         # A later handler that calls its predecessor has replaced the default action.
-        if signal.getsignal(number) is not terminate:
+        if current_handler(number) is not terminate:
             return
 
         signal.signal(number, signal.SIG_DFL)
@@ -40,4 +42,20 @@ def surround_termination(farewell: Farewell) -> bool:
     # The first process of a container ignores the signal by default.
     if signal.getsignal(signal.SIGTERM) == signal.SIG_DFL and os.getpid() != 1:
         signal.signal(signal.SIGTERM, terminate)
+        _report_as_default(terminate)
     return True
+
+
+def _report_as_default(handler: object) -> None:
+    """An application that replaces a handler often calls it, and exits by itself only if there was none."""
+
+    def hiding(function: Callable[..., object]) -> Callable[..., object]:
+        @wraps(function)
+        def hidden(*arguments: object, **keywords: object) -> object:
+            found = function(*arguments, **keywords)
+            return signal.SIG_DFL if found is handler else found
+
+        return hidden
+
+    for name in ("signal", "getsignal"):
+        setattr(signal, name, hiding(getattr(signal, name)))
