@@ -48,10 +48,15 @@ fn read(source: &mut Source, into: &mut Reading) -> io::Result<()> {
         };
         let begin = at.byte;
         for (at, line) in each_line(at, bytes) {
+            let earlier_logger = logger;
             let (said, continues) = match logger.may_have_written(line, may_continue) {
                 true => read_line(at, line, may_continue, &mut keywords),
                 false => (Said::Other, true),
             };
+            if earlier_logger == OperationLogger::Other && logger == OperationLogger::Jepsen {
+                into.skipped.push(at, "Jepsen's operations begin here, but another logger has printed some before");
+            }
+
             // A map that a message prints, such as the test or its results, has lines that look like broken operations.
             let is_in_map = printed.is_open()
                 && line.starts_with(b" ")
@@ -363,6 +368,12 @@ mod tests {
                 }
             }
         }
+    }
+
+    #[test]
+    fn an_operation_of_another_logger_before_the_first_one_is_reported() {
+        let text = "INFO demo.client: 7 :invoke :write 9\nINFO jepsen.util - 0\t:invoke\t:read\tnil\n";
+        assert_eq!(read(&FORMAT, text).1.total(), 1);
     }
 
     #[test]
