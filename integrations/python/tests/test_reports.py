@@ -22,7 +22,10 @@ def test_a_violation_has_its_counterexample() -> None:
     [result] = report.results
     assert (report.verdict, report.exit_code, result.model) == ("violated", 1, "register")
     [counterexample] = result.counterexamples
-    assert [(op.f, op.output) for op in counterexample.operations] == [("write", None), ("read", 2), ("read", 1)]
+    operations = [(op.f, op.input, op.output) for op in counterexample.operations]
+    assert operations == [("write", 1, None), ("write", 2, None), ("read", None, 2), ("read", None, 1)]
+    shown = report.json["results"][0]["counterexamples"][0]["operations"]
+    assert [op["input"] for op in shown if op.get("context")] == [2]
     [refusal] = [reason for reason in counterexample.because if reason.kind == "refused"]
     assert refusal.from_ == counterexample.failed_at
     assert refusal.text in str(report)
