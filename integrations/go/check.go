@@ -59,6 +59,8 @@ func (r *Recorder) check(test string, failureEndsTest bool, flags []string) (war
 		return "", err
 	}
 	arguments := []string{"check", history, "--no-config", "--color=never", "--report=text", "--report=json=" + report}
+	// An older command would warn of a field that it does not know.
+	arguments = append(arguments, "--ignore-field=time_unit")
 	text, err := exec.Command(command.Name(), append(arguments, flags...)...).CombinedOutput()
 	if exit := new(exec.ExitError); err != nil && !errors.As(err, &exit) {
 		os.RemoveAll(folder)

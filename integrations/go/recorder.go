@@ -47,6 +47,8 @@ type line struct {
 	Call     int64  `json:"call"`
 	Return   *int64 `json:"return,omitempty"`
 	Status   string `json:"status"`
+	// Only the first line states the unit of all times.
+	TimeUnit string `json:"time_unit,omitempty"`
 }
 
 // Recorder is the history of a test. Any goroutine may use it.
@@ -90,6 +92,9 @@ func (r *Recorder) Write(to io.Writer) error {
 	r.mutex.Unlock()
 	if err != nil {
 		return fmt.Errorf("the recording is incomplete: %w", err)
+	}
+	if len(lines) > 0 {
+		lines[0].TimeUnit = "ns"
 	}
 	buffered := bufio.NewWriter(to)
 	encoder := json.NewEncoder(buffered)

@@ -302,3 +302,12 @@ func TestAModelOfTheUserDecidesAndItsErrorFailsTheTest(t *testing.T) {
 		}
 	}
 }
+
+func TestReportsHaveAUnitOfTime(t *testing.T) {
+	recorder := NewRecorder()
+	recorder.elapsed = func() time.Duration { return 0 }
+	recorder.Client("ann").Invoke("put", "x", 1).OK(nil)
+	recorder.Client("ann").Invoke("put", "x", 2).OK(nil)
+	recorder.Client("bob").Invoke("get", "x", nil).OK(1)
+	expect(t, recorder, "had completed 1 ns earlier")
+}

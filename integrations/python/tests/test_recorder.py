@@ -272,3 +272,18 @@ def test_a_queue_warns_if_it_is_not_in_order(taken: tuple[int, int], warns: bool
         warnings.simplefilter("always")
         recorder.assert_holds(model="queue")
     assert ["fifo-queue" in str(warning.message) for warning in seen] == [True] * warns
+
+
+def test_a_kept_history_states_its_unit_of_time(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:
+    monkeypatch.setattr(time, "monotonic_ns", lambda: 7)
+    recorder = causet.Recorder()
+    for value in (1, 2):
+        with recorder.client("ann").call("put", "x", value) as call:
+            call.ok()
+    with recorder.client("bob").call("get", "x") as call:
+        call.ok(1)
+
+    assert [line["call"] for line in lines(recorder, tmp_path)] == [1, 3, 5]
+    report = causet.check(tmp_path / "history.jsonl", model="kv", args=["--unknown-fields=deny"])
+    with pytest.raises(AssertionError, match="had completed 1 ns earlier"):
+        report.assert_holds()

@@ -125,6 +125,19 @@ fn a_unit_of_time_is_printed_only_if_it_is_stated() {
 }
 
 #[test]
+fn a_recorder_states_nanoseconds_in_its_first_line() {
+    let stating = |unit: &str| STALE.replacen('{', &format!("{{\"time_unit\":\"{unit}\","), 1);
+    let desk = Desk::with(&[
+        ("ns.jsonl", stating("ns")),
+        ("ms.jsonl", stating("ms")),
+        ("mapped.toml", "[history]\nprocess = \"process\"\n".to_owned()),
+    ]);
+    desk.run("check ns.jsonl --unknown-fields deny").exits(1).says("had completed 50 ns earlier");
+    desk.run("check ns.jsonl --unknown-fields deny --config mapped.toml").exits(1).says("had completed 50 ns earlier");
+    desk.run("check ms.jsonl").exits(1).says("had completed earlier").says("if `time_unit` does not matter");
+}
+
+#[test]
 fn a_history_of_timeouts_has_operations() {
     let text = "{:type :invoke, :f :write, :value 1, :process 0}\n{:type :info, :f :write, :value 1, :process 0}\n";
     Desk::with(&[("h.edn", text)]).run("check h.edn").exits(4).says("every operation timed out");

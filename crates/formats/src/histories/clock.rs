@@ -7,6 +7,7 @@ use super::cells::brief;
 use super::infer::stated_unit;
 use super::jsonl_line::{Fields, is_endless};
 use super::kind::Kind;
+use super::recorded_unit::{UNIT_FIELD, states_nanoseconds};
 use crate::Reading;
 use crate::options::history::HistoryMapping;
 use crate::text::dates::date_advice;
@@ -25,7 +26,7 @@ const LONGEST_WITHOUT_DATES: i64 = 10 * 3600 * 1_000_000_000;
 pub(super) struct Clock {
     /// Whether the first time was a date.
     has_dates: Option<bool>,
-    /// Whether the mapping or the name of a field states the unit of times.
+    /// Whether the mapping, the name of a field or the recorder states the unit of times.
     has_stated_unit: bool,
     /// The earliest and the latest time without a date.
     times_of_day: Option<[i64; 2]>,
@@ -52,8 +53,12 @@ impl Clock {
         };
         let is_bare = is_guessed && duration_unit(mapping).is_none();
         let mut paths = [&mapping.time, &mapping.call, &mapping.ret].into_iter().flatten();
+        let first_unit = sample.first().and_then(|record| field(record, UNIT_FIELD));
+        let is_recorded = !is_guessed && first_unit.is_some_and(|unit| states_nanoseconds(UNIT_FIELD, unit));
         Self {
-            has_stated_unit: configured.time_unit.is_some() || paths.any(|path| stated_unit(path).is_some()),
+            has_stated_unit: configured.time_unit.is_some()
+                || is_recorded
+                || paths.any(|path| stated_unit(path).is_some()),
             has_bare_durations: is_bare && mapping.duration.as_ref().is_some_and(is_whole),
             ..Self::default()
         }

@@ -9,6 +9,7 @@
 
 use super::advice::{self, Guess, Sighting};
 use super::kind::Kind;
+use super::recorded_unit::states_nanoseconds;
 use super::suspects::Suspects;
 use crate::outcome::{UnreadField, UnreadKind};
 use crate::stream::at::At;
@@ -107,6 +108,9 @@ impl Inventory {
 
     /// Notes a field of an operation that nothing has read.
     pub(super) fn note(&mut self, at: At, function: &str, (path, value): (&str, &Value)) {
+        if states_nanoseconds(path, value) {
+            return;
+        }
         let Some(sighting) = self.sighting(at, path) else { return };
         sighting.is_of_ranges = sighting.is_of_ranges && has_range(function);
         if sighting.values.len() < MAX_VALUES && !value.is_nil() {

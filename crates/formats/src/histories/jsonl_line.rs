@@ -4,6 +4,7 @@
 use super::cells::brief;
 use super::events::{same_transaction, split_tuple};
 use super::kind::Kind;
+use super::recorded_unit::UNIT_FIELD;
 use crate::omitted_result::is_zero;
 use crate::syntax::json_tokens::Tokens;
 use crate::syntax::strings::Strings;
@@ -13,7 +14,8 @@ use causet_checkers::vocabulary::operations::null_is_answer;
 use std::borrow::Cow;
 
 /// Further fields that are so common that they do not send their line to the mapper. They are unread all the same.
-const PASSED_OVER: [&str; 8] = ["span_id", "attempts", "index", "node", "host", "server", "thread", "trace_id"];
+const PASSED_OVER: [&str; 9] =
+    ["span_id", "attempts", "index", "node", "host", "server", "thread", "trace_id", UNIT_FIELD];
 /// The bit for a field that the kind of its record has no use for, such as the `time` of a complete operation.
 const SURPLUS: u16 = 1 << PASSED_OVER.len();
 

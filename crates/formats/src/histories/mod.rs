@@ -30,6 +30,7 @@ mod pending;
 pub(super) mod plume;
 pub(super) mod porcupine_kv;
 pub(super) mod propose;
+mod recorded_unit;
 mod refusal;
 mod roles;
 mod selectors;

@@ -5,6 +5,7 @@ use super::infer::is_among;
 use super::inventory::Inventory;
 use super::jsonl_line::{Fields, Says};
 use super::kind::Kind;
+use super::recorded_unit::states_nanoseconds;
 use super::roles::Leftovers;
 use super::suspects::{Suspects, is_of_call, may_be_result};
 use super::values::displaced;
@@ -347,7 +348,7 @@ impl<'r> Further<'r> {
             .enumerate()
             .map(|(at, item)| (Cow::Owned(at.to_string()), item));
         for (name, value) in fields(record).map(|(name, value)| (Cow::Borrowed(name), value)).chain(items) {
-            if is_used(value, &self.used, 0) {
+            if is_used(value, &self.used, 0) || depth == 0 && states_nanoseconds(&name, value) {
                 continue;
             }
             let is_other = is_other || is_used(value, &self.misplaced, 0);

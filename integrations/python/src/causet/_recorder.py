@@ -23,6 +23,8 @@ from causet._values import RecordingError, encode
 # Readers skip the operations of these processes, as Jepsen's fault injectors.
 _RESERVED_NAMES = ("nemesis", ":nemesis")
 _UNKNOWN = '"status":"info"'
+# The first line states the unit of all times in this field.
+_UNIT_FIELD = "time_unit"
 
 
 @dataclass(slots=True)
@@ -69,10 +71,12 @@ class Recorder:
         with self._lock:
             if self._first_error is not None:
                 raise RecordingError(f"the recording is incomplete: {self._first_error}") from self._first_error
-            lines = [f"{{{line.call},{line.outcome}}}\n" for line in self._lines]
+            fields = [f"{line.call},{line.outcome}" for line in self._lines]
+        if fields:
+            fields[0] += f',"{_UNIT_FIELD}":"ns"'
         Path(path).parent.mkdir(parents=True, exist_ok=True)
         with open(path, "w", encoding="utf-8", newline="\n") as file:
-            file.writelines(lines)
+            file.writelines(f"{{{line}}}\n" for line in fields)
 
     def check(
         self,
@@ -95,7 +99,8 @@ class Recorder:
                 property=property,
                 model_options=model_options,
                 timeout=timeout,
-                args=args,
+                # An older command would warn of a field that it does not know.
+                args=[f"--ignore-field={_UNIT_FIELD}", *args],
             )
 
     def assert_holds(
