@@ -9,7 +9,9 @@ import signal
 import subprocess
 import sys
 from collections.abc import Callable, Iterator
+from http.server import BaseHTTPRequestHandler, ThreadingHTTPServer
 from pathlib import Path
+from threading import Thread
 from typing import Any
 from unittest.mock import Mock
 
@@ -278,6 +280,46 @@ def test_a_worker_records_its_end_and_exits_as_it_would(before: str, after: str,
     assert worker.returncode == code, worker.stderr
     assert any(span.get("causet.redis.mark") == "end" for span in spans) == has_end
     assert any(span.get("db.statement") == "SET a 1" for span in spans) == has_end
+
+
+FORKING_CLIENT = """
+import os, sys, redis, causet
+from opentelemetry.exporter.otlp.proto.http.trace_exporter import OTLPSpanExporter
+from opentelemetry.instrumentation.redis import RedisInstrumentor
+from opentelemetry.sdk.trace import TracerProvider, export
+provider = TracerProvider()
+provider.add_span_processor(export.BatchSpanProcessor(OTLPSpanExporter(sys.argv[2]), schedule_delay_millis=1e6))
+RedisInstrumentor().instrument(tracer_provider=provider)
+causet.instrument_redis()
+client = redis.from_url(sys.argv[1])
+client.set("parent", 1)
+provider.force_flush()
+if os.fork() == 0:
+    client.set("child", 1)
+    os._exit(0)
+os.wait()
+"""
+
+
+def test_a_forked_worker_exports_over_its_own_connection() -> None:
+    ports: dict[bytes, int] = {}
+
+    class Receiver(BaseHTTPRequestHandler):
+        protocol_version = "HTTP/1.1"
+
+        def do_POST(self) -> None:
+            body = self.rfile.read(int(self.headers["Content-Length"]))
+            ports.update({key: self.client_address[1] for key in (b"parent", b"child") if b"SET " + key in body})
+            self.send_response(200)
+            self.send_header("Content-Length", "0")
+            self.end_headers()
+
+    with ThreadingHTTPServer(("127.0.0.1", 0), Receiver) as server:
+        Thread(target=server.serve_forever, daemon=True).start()
+        endpoint = f"http://127.0.0.1:{server.server_port}/v1/traces"
+        subprocess.run([sys.executable, "-c", FORKING_CLIENT, URL, endpoint], check=True, timeout=60)
+        server.shutdown()
+    assert ports[b"parent"] != ports[b"child"]
 
 
 def test_an_unknown_sdk_causes_a_warning_at_startup() -> None:

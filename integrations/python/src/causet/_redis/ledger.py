@@ -10,12 +10,13 @@ import time
 from collections.abc import Iterator
 from contextlib import contextmanager, suppress
 from copy import copy
-from threading import Event, RLock, Thread
+from threading import Event, Lock, RLock, Thread
 from typing import Any
 
 from opentelemetry.context import Context
 
 from causet._redis.exits import surround_termination
+from causet._redis.exporters import drop_connections
 from causet._redis.selection import Selection
 
 MARK_PERIOD_SECONDS = 1.0
@@ -38,13 +39,19 @@ class Ledger:
         # The instrumentation's tracer without its sampler.
         self.tracer: Any = None
         self._has_warned = False
+        self._may_share_connections = False
         self._renew()
         if hasattr(os, "register_at_fork"):
-            os.register_at_fork(after_in_child=self._renew)
+            os.register_at_fork(after_in_child=self._renew_in_child)
+
+    def _renew_in_child(self) -> None:
+        self._renew()
+        self._may_share_connections = True
 
     def _renew(self) -> None:
         # A signal handler or a finalizer may send a command.
         self._lock = RLock()
+        self._flush_lock = Lock()
         self._process = secrets.token_hex(8)
         self._issued = 0
         # The first numbers of the calls that are running, in ascending order.
@@ -106,8 +113,7 @@ class Ledger:
             # The lock keeps other threads from sending commands after the mark.
             with self._lock:
                 self._mark("end")
-                with suppress(Exception):
-                    self.tracer.span_processor.force_flush()
+                self._flush()
                 exported.set()
                 survived.wait()
 
@@ -156,10 +162,18 @@ class Ledger:
         self._stamp(span, range(following, following))
         span.end()
 
-    def _keep_marking(self) -> None:
-        # A process that is killed before its first export would otherwise leave no sign.
+    def _flush(self) -> None:
+        """Only for our own threads: a pool's lock may have been held at the fork, which must not block the worker."""
+        with self._flush_lock:
+            if self._may_share_connections:
+                drop_connections(self.tracer.span_processor)
+                self._may_share_connections = False
         with suppress(Exception):
             self.tracer.span_processor.force_flush()
+
+    def _keep_marking(self) -> None:
+        # A process that is killed before its first export would otherwise leave no sign.
+        self._flush()
         while not self._ended.wait(MARK_PERIOD_SECONDS):
             if time.monotonic() - self._last_record > MARK_PERIOD_SECONDS / 2:
                 self._mark("alive")
