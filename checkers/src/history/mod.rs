@@ -366,7 +366,9 @@ impl History {
         Self { recording, ..self.beginning_late() }
     }
 
-    pub(crate) fn recording(&self) -> &Recording {
+    /// How it was recorded.
+    #[doc(hidden)]
+    pub fn recording(&self) -> &Recording {
         &self.recording
     }
 

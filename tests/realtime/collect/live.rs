@@ -7,6 +7,7 @@ use opentelemetry_proto::tonic::common::v1::{AnyValue, KeyValue, any_value};
 use opentelemetry_proto::tonic::trace::v1::TracesData;
 use prost::Message;
 use std::io::{BufRead, BufReader};
+use std::path::Path;
 use std::process::Stdio;
 
 /// A request with operations on one object, as spans: function, input or output, start and end.
@@ -129,4 +130,24 @@ fn keys_that_fail_together_get_one_summary_after_their_violations() {
     assert_eq!(lines.next().unwrap(), "summary    4 keys had stale reads at 14:28:05 UTC");
     collector.stop();
     assert_eq!(lines.next(), None);
+}
+
+#[test]
+fn the_unknown_for_a_silent_client_shows_its_counterexample() {
+    let cases = Path::new(env!("CARGO_MANIFEST_DIR")).join("testdata/field/deployments");
+    let mut command = causet("collect --property linearizable --model kv --max-delay 500ms");
+    command.arg("--config").arg(cases.join("redis-rules.toml")).stdout(Stdio::piped());
+    let mut collector = Collector::run(command);
+    let mut lines = BufReader::new(collector.process.stdout.take().unwrap()).lines().map(Result::unwrap);
+
+    let spans = std::fs::read(cases.join("client-silent-for-a-minute.json")).unwrap();
+    assert_eq!(collector.post("/v1/traces", "content-type: application/json\r\n", &spans).unwrap().0, 200);
+
+    let line = lines.next().unwrap();
+    for part in ["recorded no end", "model option `silence`", "the counterexample: lost write to \"menu\"", "put \"‹"]
+    {
+        assert!(line.contains(part), "{line}");
+    }
+    assert_eq!(collector.metric("causet_violations_total"), 0);
+    collector.stop();
 }

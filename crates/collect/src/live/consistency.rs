@@ -5,7 +5,7 @@
 //! keeps receiving once, for up to `--max-delay`, unless a short run replays an old recording.
 
 use super::final_check::{FinalCheck, FinalVerdict, Undecided};
-use super::reports::Reports;
+use super::reports::{Reports, without_counterexample};
 use super::summary::CheckSummary;
 use crate::counters::Counters;
 use crate::journal::JournalKeeper;
@@ -326,7 +326,7 @@ impl Consistency {
                 MonitorEvent::Error(message) => message,
                 _ => return None,
             };
-            let is_new = self.errors.len() < ERRORS && self.errors.insert(message.clone());
+            let is_new = self.errors.len() < ERRORS && self.errors.insert(without_counterexample(&message).to_owned());
             let error = InputError { path: "live".to_owned(), position: None, message };
             is_new.then(|| Report { errors: vec![error], ..Report::new("collect") })
         };

@@ -8,23 +8,28 @@ use causet_checkers::online::Reporter;
 use causet_checkers::verdict::Verdict;
 use causet_pipeline::{CheckOptions, CheckRequest, Context, Data, OperationOrder};
 use causet_report::outcome::{Answer, CheckResult, Circumstances, InputAccount, Report, Unknown};
+use causet_traces::extract::CommandNumbers;
 
 /// The kind of cause for a key that is valid so far, but no pass. Its check goes on.
 const UNKNOWN_VALUE: &str = "unknown-value";
+/// Stands between the cause of an unknown verdict and its counterexample.
+const BEFORE_COUNTEREXAMPLE: &str = "; the counterexample: ";
 
 /// Makes reports like those of `causet check`.
 pub(super) struct Reports(pub CheckOptions);
 
-impl Reporter for Reports {
-    type Report = Report;
+/// The part of a message that is the same for all keys with its cause.
+pub(super) fn without_counterexample(message: &str) -> &str {
+    message.split_once(BEFORE_COUNTEREXAMPLE).map_or(message, |(cause, _)| cause)
+}
 
-    fn check(&self, key: &Value, history: History) -> Result<Report, String> {
+impl Reports {
+    /// Judges the only history of `data`.
+    fn judge(&self, data: &Data) -> Result<Report, String> {
+        let history = &data.histories[0].1;
         let is_withheld = !self.0.lenient && history.functions().find(UNKNOWN_WRITE).is_some();
-        let mut data = Data::default();
-        data.inputs.push(InputAccount { path: path(key), ..InputAccount::default() });
-        data.histories.push((0, history));
         // What was received is judged even if the collector is to stop.
-        let mut report = CheckRequest::from(self.0.clone()).judge(&data, &Context::default());
+        let mut report = CheckRequest::from(self.0.clone()).judge(data, &Context::default());
         for result in report.results.iter_mut().filter(|result| is_withheld && result.answer == Answer::Holds) {
             result.answer = Answer::Unknown;
             result.cause =
@@ -33,8 +38,46 @@ impl Reporter for Reports {
 
         match report.errors.first() {
             Some(error) => Err(error.message.clone()),
-            None => Ok(with_spans(Report { inputs: Vec::new(), ..report }, &data.histories[0].1)),
+            None => Ok(with_spans(Report { inputs: Vec::new(), ..report }, history)),
         }
+    }
+
+    /// Adds what is wrong if the silent clients were dead to the causes that blame them. Among the counterexamples of a live
+    /// result, it would be announced as a violation.
+    fn show_despite_silence(&self, data: &mut Data, report: &mut Report) {
+        if report.results.iter().all(|result| result.answer != Answer::Unknown) {
+            return;
+        }
+
+        let history = &mut data.histories[0].1;
+        let mut recording = history.recording().clone();
+        let silences: Vec<_> = recording.losses.extract_if(.., |loss| CommandNumbers::is_silence(loss)).collect();
+        *history = std::mem::take(history).recorded(recording);
+
+        for result in report.results.iter_mut().filter(|result| result.answer == Answer::Unknown) {
+            if let Some(cause) = &mut result.cause
+                && silences.iter().any(|loss| cause.detail.contains(&*loss.reason))
+                && let Ok(if_dead) = self.judge(data)
+                && let Some(same) = if_dead.results.iter().find(|other| other.property == result.property)
+                && let Some(example) = same.counterexamples.first().filter(|_| same.answer == Answer::Violated)
+            {
+                cause.detail = format!("{}{BEFORE_COUNTEREXAMPLE}{}", cause.detail, example.conclusion().text);
+            }
+        }
+    }
+}
+
+impl Reporter for Reports {
+    type Report = Report;
+
+    fn check(&self, key: &Value, history: History) -> Result<Report, String> {
+        let mut data = Data::default();
+        data.inputs.push(InputAccount { path: path(key), ..InputAccount::default() });
+        data.histories.push((0, history));
+
+        let mut report = self.judge(&data)?;
+        self.show_despite_silence(&mut data, &mut report);
+        Ok(report)
     }
 
     fn report(&self, key: &Value, model: &'static str, history: &History, verdict: &Verdict) -> Report {

@@ -24,6 +24,8 @@ const MAX_UNEXPORTED_NANOS: i64 = 35_000_000_000;
 const MAX_RUNS: usize = 256;
 /// Beyond so many processes, a stream forgets the one whose losses end first.
 const MAX_SENDERS: usize = 4096;
+/// Ends the reason of a loss that is only presumed.
+const SILENCE_ADVICE: &str = "(model option `silence`)";
 
 pub(super) struct NumberKeys {
     number: Option<Sym>,
@@ -133,17 +135,20 @@ impl CommandNumbers {
     pub fn silences(&self) -> Vec<Loss> {
         let silent = self.senders.values().filter(|sender| !sender.has_ended() && self.silence > 0);
         let loss = |sender: &Sender| {
-            let (name, seconds, option) = (&sender.name, self.silence / 1_000_000_000, Options::SILENCE.name);
+            let (name, seconds) = (&sender.name, self.silence / 1_000_000_000);
             Loss {
                 from: sender.last_seen.saturating_add(1),
                 until: sender.latest_end(self.silence),
-                reason: format!(
-                    "{name} recorded no end, so it may have written for {seconds} s more (model option `{option}`)"
-                )
-                .into(),
+                reason: format!("{name} recorded no end, so it may have written for {seconds} s more {SILENCE_ADVICE}")
+                    .into(),
             }
         };
         silent.map(loss).collect()
+    }
+
+    /// Whether a loss is one of the [`Self::silences`].
+    pub fn is_silence(loss: &Loss) -> bool {
+        loss.reason.ends_with(SILENCE_ADVICE)
     }
 
     /// How many commands that had ended by a time are certainly missing, after the first span of their process.
