@@ -178,7 +178,7 @@ const MERGED_TOPICS: &[(&str, &str)] = &[
     ("client-file", "a write that is applied twice is reported"),
     ("cluster-file", "limits crashes to a minority, for in-memory stores"),
     ("collector-requests", "A retry can store a span twice"),
-    ("collector-store", "A format 0 collector deletes format 1 segments"),
+    ("collector-store", "prevents two collectors from sharing a store"),
     ("comparisons", "The attribute of `--by` can belong to a span"),
     ("connections", "another machine can impersonate the server"),
     ("coverage", "A test proves nothing if few operations succeeded"),
