@@ -11,16 +11,14 @@ To try it:
   causet demo                              # follow a Raft bug from its traces to a CI verdict
 
 Main uses, each with a line of its result:
+  causet check history.jsonl               # a history of operations: is it linearizable?
+      ✗ stale read of \"x\": get returned 1 (line 4), but put 2 (line 3) had completed earlier
   causet analyze traces.jsonl              # OpenTelemetry traces: why were requests slow?
       postgresql is the possible cause (confidence medium): `SELECT * FROM rides WHERE …
-  causet check history.edn                 # a history of operations: is it linearizable?
-      `read` returned 1, but the value was 2
-  causet gate                              # fail a CI job on a consistency violation
-      ✗ violated 1 check decided on 4 operations
+  causet gate                              # run the checks of a CI job
+      ✓ holds    every order is one unbroken trace through all services
   causet simulate --bin ./raft --seeds 1..10  # your own Raft: does it survive faults?
       ✗ 3 of 10 seeds failed
-  causet provoke -- pytest                 # a test suite: are there race conditions?
-      ✗ wrong data: POST /players/<player>/hints/<hint>…
 
 More examples:
   causet query traces.jsonl --traces       # search traces, and find the slowest
@@ -29,13 +27,14 @@ More examples:
   causet convert traces/ --to dot=a.dot    # export the causal graph for Graphviz
   causet simulate raft --faults partition  # run Raft under simulated network partitions
   causet gate --run -- pytest              # fail if a request loses a lock or repeats a query
+  causet provoke -- pytest                 # find race conditions with a test suite
 ";
 
 /// Each job with its subcommands, in the order of the README. A build may lack some of them, depending on its features.
 const JOBS: [(&str, &[&str]); 8] = [
     ("Get started", &["demo", "list", "explain"]),
-    ("Analyze traces", &["analyze", "collect", "diff", "order", "query", "view", "mcp"]),
     ("Check a history", &["check", "why"]),
+    ("Analyze traces", &["analyze", "collect", "diff", "order", "query", "view", "mcp"]),
     ("Gate CI", &["init", "gate", "baseline", "config"]),
     ("Test your own cluster or database", &["simulate", "run", "maelstrom", "probe"]),
     ("Find race conditions", &["provoke", "races"]),

@@ -44,9 +44,9 @@ fn the_help_shows_the_uses_of_the_readme_in_order_and_with_their_results() {
     let lines = Vec::from_iter(uses.lines().skip(1).map(str::trim));
     let readme = fs::read_to_string("README.md").unwrap();
     let examples = Vec::from_iter(readme.split("\n$ causet ").skip(1).map(|rest| rest.split_once("\n```").unwrap().0));
-    assert_eq!((lines.len(), examples.len()), (10, 5));
+    assert_eq!((lines.len(), examples.len()), (8, 4));
 
-    let verbs = ["analyze ", "check ", "gate ", "simulate --bin ", "provoke -- pytest"];
+    let verbs = ["check ", "analyze ", "gate ", "simulate --bin "];
     for ((shown, example), verb) in lines.chunks(2).zip(examples).zip(verbs) {
         assert!(shown[0].starts_with(&format!("causet {verb}")) && example.starts_with(verb), "{shown:?}: {example}");
         assert!(example.contains(shown[1].trim_end_matches('…')), "the README's `{verb}` lacks: {}", shown[1]);
