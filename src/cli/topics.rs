@@ -98,7 +98,7 @@ pub(super) static ALL: &[Topic] = &[
     topic!("trace-terms" in "docs/traces.md", "Terms"),
     topic!("undecided-spans" in "docs/formats.md", "Undecided spans"),
     topic!("unread-fields" in "docs/mapping.md", "Unrecognized fields"),
-    topic!("upgrading" in "CHANGELOG.md"),
+    topic!("upgrading" in "docs/upgrading.md"),
     topic!("vector-clocks" in "docs/causal-graph.md"),
     topic!("wgl" in "docs/linearizability.md"),
     topic!("why-inputs" in "docs/why.md", "Inputs"),

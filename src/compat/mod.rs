@@ -1,5 +1,5 @@
 //! The modules of the inner crates that have earlier names: their exports, with deprecated aliases beside them.
-//! `CHANGELOG.md` lists the successors of the types that were removed.
+//! `docs/upgrading.md` lists the successors of the types that were removed.
 //!
 //! The files beside this one have released types that can't gain a field, and convert them to the inner ones.
 

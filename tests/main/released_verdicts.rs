@@ -4,7 +4,7 @@
 //! To pin a release, change `PINNED` in the kit, and run the tests `released_verdicts` of both targets with
 //! `CAUSET_UNDER_TEST` naming the release's binary.
 //! They write the missing files, also those of `collect/timed.rs` and `provoke/released.rs`, which needs PostgreSQL.
-//! The corrections up to that release are then part of them; the changelog keeps their reasons.
+//! The corrections up to that release are then part of them; the changelog lists the main ones.
 
 use crate::kit::verdicts::{Facts, assert_kept, listed_facts};
 use crate::kit::{files_of_type, run_in};
