@@ -63,7 +63,8 @@ impl HistoryFiles {
                     }
                     InputPlace::Ignored { path, rule } if rule == HIDDEN => {
                         // Links can form cycles.
-                        if fs::canonicalize(&path).is_ok_and(|target| hidden_paths.insert(target)) {
+                        let Ok(target) = fs::canonicalize(&path) else { continue };
+                        if hidden_paths.insert(target) {
                             paths.push(path.display().to_string());
                         }
                     }
