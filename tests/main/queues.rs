@@ -34,3 +34,10 @@ fn the_output_says_that_the_order_is_not_checked() {
         desk.run("check h --model unordered-queue").exits(0).omits("fifo-queue");
     }
 }
+
+#[test]
+fn the_last_line_of_a_pass_says_so_too() {
+    let ran = queue([2, 1]).run("check h --model queue -q").exits(0);
+    let last = ran.stdout.lines().last().unwrap();
+    assert!(last.starts_with("✓ holds: 1 check decided on 4 operations; order not checked"), "{ran}");
+}

@@ -149,7 +149,7 @@ fn hidden_evidence_does_not_pass() {
 
             // A mistake in the command line prints no report, and so fits no row.
             let last = text.lines().last().unwrap_or_default();
-            let verdict = last.split_whitespace().nth(1).unwrap_or_default();
+            let verdict = last.split_whitespace().nth(1).and_then(|word| word.strip_suffix(':')).unwrap_or_default();
             let is_withheld = matches!((code, verdict), (1, "violated") | (2, "error") | (3, "unknown") | (4, "empty"));
             let is_right = match expected {
                 Violated => is_withheld && code == 1,

@@ -99,7 +99,8 @@ def test_flask_and_fastapi(tmp_path):
         check(run, f"flask/{name}", expected)
         check(run, f"fastapi/{name}/<wallet>", expected)
     assert run.of("flask/plain")["test"] == "test_wallet.py::test_flask[plain]"
-    assert "10 routes decided; assumes READ COMMITTED and the settings of the tests" in run.text
+    assert "10 routes decided" in run.text
+    assert "; assumes READ COMMITTED and the settings of the tests" in run.text
     assert "not-for-reports" not in run.text + run.json
 
 

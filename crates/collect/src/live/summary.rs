@@ -134,8 +134,10 @@ impl CheckSummary {
         coverage.name(counts.overflows, "key", "forgotten in whole or in part after an overflow");
         coverage.name(counts.first_reads, "read", "only resolved an unknown start");
         coverage.name(self.malformed, "span", "that could not be checked");
-        coverage.name(self.missing, "command", "missing");
-        coverage.name(self.unfinished, "client", "recorded no end");
+        coverage.stress(|coverage| {
+            coverage.name(self.missing, "command", "missing");
+            coverage.name(self.unfinished, "client", "recorded no end");
+        });
         coverage.name(self.unselected, "call", "on keys that are not selected");
         if self.suspects_skew() {
             coverage.note(SKEW_SUSPECTED, OmissionEffect::Unknown);
@@ -165,11 +167,12 @@ impl CheckSummary {
             coverage.note("each key was checked alone", OmissionEffect::Named);
         }
         if self.is_sampled {
-            coverage.note("the traces are sampled", OmissionEffect::Named);
+            coverage.stress(|coverage| coverage.note("the traces are sampled", OmissionEffect::Named));
         }
         if let Some(reason) = &self.undecided {
             let is_suspect = matches!(reason, Undecided::CutOff | Undecided::Skew | Undecided::Unknown(_));
-            coverage.note(reason.to_string(), if is_suspect { OmissionEffect::Unknown } else { OmissionEffect::Named });
+            let effect = if is_suspect { OmissionEffect::Unknown } else { OmissionEffect::Named };
+            coverage.stress(|coverage| coverage.note(reason.to_string(), effect));
         }
         coverage
     }

@@ -236,9 +236,7 @@ fn plan(sections: &[Section; 8], room: Option<usize>) -> [usize; 8] {
 /// Number of lines of the suggested commands and the verdict, which may be wider than the terminal.
 pub(crate) fn next_lines(report: &Report, look: &Look) -> usize {
     let lines = report.next.iter().map(|command| ("next: ".len() + command.chars().count()).div_ceil(look.width));
-    let verdict =
-        report.ruling().ground().map(|ground| ("? unknown  ".len() + ground.chars().count()).div_ceil(look.width));
-    lines.chain(verdict).sum()
+    lines.sum::<usize>() + super::ruling::height(report, look.width)
 }
 
 /// Maximum number of rows of changes and of the critical path: the others matter little.

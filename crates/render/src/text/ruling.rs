@@ -1,32 +1,37 @@
-//! The last line of each report that has a verdict: `✓ holds    412 statements in 55 requests examined`.
+//! The end of each report that has a verdict: `✗ violated: 3 of 10 runs failed`, and above it what that line has no room for.
 
-use crate::style::{ODD, mark};
+use crate::style::{DIM, ODD, mark};
 use crate::{headline, lattice};
-use causet_report::outcome::{ExcuseKind, Report, Ruling};
-use causet_report::units::counted;
+use anstyle::Style;
+use causet_report::outcome::{Closing, Report, Ruling};
 
-/// The line of a verdict without a report.
+/// The end for a verdict without a report.
 #[doc(hidden)]
 pub fn last_line(ruling: &Ruling) -> Option<String> {
     let answer = ruling.answer()?;
-    let (style, sign) = mark(answer);
-    Some(format!("{style}{sign} {:<8}{style:#} {}", answer.id(), ruling.ground()?))
+    Some(lines(&ruling.closing()?, mark(answer), answer.id()))
 }
 
 pub(super) fn text(out: &mut String, report: &Report) {
-    let ruling = report.ruling();
-    let line = match lattice::is_only_partial(report) {
-        true => ruling.ground().map(|ground| format!("{ODD}≈ {:<8}{ODD:#} {ground}", lattice::PARTIAL)),
-        false => last_line(&ruling),
+    let (Some(answer), Some(closing)) = (report.answer(), report.closing(headline::stronger_level(report))) else {
+        return;
     };
-    let Some(line) = line else { return };
+    let (mark, word) = match lattice::is_only_partial(report) {
+        true => ((ODD, '≈'), lattice::PARTIAL),
+        false => (mark(answer), answer.id()),
+    };
+    put!(out, "{}", lines(&closing, mark, word));
+}
 
-    // What was found wrong, but does not fail the run.
-    let mut parts = vec![line];
-    parts.extend(headline::stronger_level(report));
-    for (kind, noun) in [(ExcuseKind::Baseline, "known problem"), (ExcuseKind::Suppressed, "suppressed problem")] {
-        let excused = report.gate.iter().flat_map(|gate| &gate.excuses).filter(|excuse| excuse.kind == kind).count();
-        parts.extend((excused > 0).then(|| counted(excused as u64, noun)));
-    }
-    put!(out, "{}", parts.join("; "));
+/// How many rows of a terminal it takes.
+pub(super) fn height(report: &Report, width: usize) -> usize {
+    let mut out = String::new();
+    text(&mut out, report);
+    out.lines().map(|line| anstream::adapter::strip_str(line).to_string().chars().count().div_ceil(width)).sum()
+}
+
+fn lines(closing: &Closing, (style, sign): (Style, char), word: &str) -> String {
+    let covered = closing.covered.iter().map(|covered| format!("{DIM}covered:{DIM:#} {covered}\n"));
+    let caveats = closing.caveats.iter().map(|caveat| format!("{ODD}caveat:{ODD:#} {caveat}\n"));
+    covered.chain(caveats).chain([format!("{style}{sign} {word}:{style:#} {}", closing.sentence)]).collect()
 }

@@ -6,7 +6,7 @@
 //! |---|---|
 //! | nothing | unknown: 14 are unaccounted for |
 //! | that 14 were not repeatable, with the effect `unknown` | unknown |
-//! | the same with the effect `named` | holds, and the last line of the report names the 14 |
+//! | the same with the effect `named` | holds, and the end of the report names the 14 |
 //!
 //! A judge that has decided nothing never passes, unless the user has accepted that.
 
@@ -106,20 +106,23 @@ pub struct Coverage {
     /// The judge, which determines the unit of the numbers.
     judge: Judge,
     /// How many units it was given.
-    given: u64,
+    pub(super) given: u64,
     /// How many of them it has found right or wrong.
     pub(super) decided: u64,
     /// What those consist of, such as `412 statements`.
     #[serde(default, skip_serializing_if = "Option::is_none")]
-    extent: Option<String>,
+    pub(super) extent: Option<String>,
     /// The others by reason, and what else limits the verdict.
     rest: Vec<Omission>,
+    /// The reasons of those that [`Self::stress`] has added.
+    #[serde(skip)]
+    stressed: Vec<String>,
 }
 
 impl Coverage {
     /// A judge that has decided none of its units yet.
     pub fn given(judge: Judge, given: u64) -> Self {
-        Self { judge, given, decided: 0, extent: None, rest: Vec::new() }
+        Self { judge, given, decided: 0, extent: None, rest: Vec::new(), stressed: Vec::new() }
     }
 
     /// Says how many of them it has decided.
@@ -162,11 +165,25 @@ impl Coverage {
         }
     }
 
+    /// Gives the omissions that `add` states a place in the last line itself, since a pass would mislead without them. That is
+    /// not stored, so it is for a coverage that is derived when a report is shown.
+    #[doc(hidden)]
+    pub fn stress(&mut self, add: impl FnOnce(&mut Self)) {
+        let known = self.rest.len();
+        add(self);
+        self.stressed.extend(self.rest.iter().skip(known).map(|omission| omission.reason.clone()));
+    }
+
+    pub(super) fn stresses(&self, omission: &Omission) -> bool {
+        self.stressed.contains(&omission.reason)
+    }
+
     /// Adds what the same judge has covered of other units.
     pub(super) fn add(&mut self, other: Self) {
         self.given += other.given;
         self.decided += other.decided;
         self.rest.extend(other.rest);
+        self.stressed.extend(other.stressed);
     }
 
     /// Withholds the pass for a reason that needs more words than the last line of a report has room for.
@@ -212,6 +229,11 @@ impl Coverage {
         self.judge
     }
 
+    /// Whether the checks had no history. That explains much of the rest, so it is said first.
+    pub(super) fn lacks_history(&self) -> bool {
+        self.judge == Judge::Checks && self.given == 0
+    }
+
     /// The same with all omissions stated, for those who read its JSON.
     pub(super) fn completed(self) -> Self {
         Self { rest: self.omissions(), ..self }
@@ -238,7 +260,7 @@ impl Coverage {
         })
     }
 
-    fn unit(&self) -> &'static str {
+    pub(super) fn unit(&self) -> &'static str {
         match self.judge {
             Judge::Checks => "check",
             Judge::Live => "operation",

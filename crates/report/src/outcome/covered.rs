@@ -27,7 +27,7 @@ impl Report {
 
         let mut inputs = self.of_inputs();
         for omission in lacks.iter().flat_map(Coverage::omissions) {
-            inputs.note(omission.reason, omission.effect);
+            inputs.stress(|inputs| inputs.note(omission.reason, omission.effect));
         }
         if all.is_empty() && inputs.is_sufficient() && !self.has_content() {
             let verb = match &*self.command {
@@ -88,6 +88,12 @@ impl Report {
         coverage.name(decided.iter().map(|result| result.undecided).sum(), "key", "undecided");
         coverage.name(levels.count() as u64, "level", "undecided");
         coverage.name(histories.values().map(|result| result.pending).sum(), "operation", "pending");
+        coverage.stress(|coverage| self.name_unjudged(coverage, decided));
+        Some(coverage)
+    }
+
+    /// What no check has judged although it is decided.
+    fn name_unjudged(&self, coverage: &mut Coverage, decided: Vec<&CheckResult>) {
         let mut named = BTreeSet::new();
         for omission in self.remarks.iter().filter_map(Remark::omission).filter(|omission| named.insert(*omission)) {
             coverage.note(omission, Named);
@@ -107,7 +113,6 @@ impl Report {
         if self.simulation().is_some_and(|simulation| simulation.unjudged.is_some()) {
             coverage.note("the history was not checked", Named);
         }
-        Some(coverage)
     }
 
     /// A search has a single result, which says nothing of its size.
@@ -163,7 +168,7 @@ impl Report {
         omit_each(&mut coverage, states);
 
         for condition in BTreeSet::from_iter(all.iter().filter_map(|each| each.condition.as_ref())) {
-            coverage.note(format!("only {condition}"), Named);
+            coverage.stress(|coverage| coverage.note(format!("only {condition}"), Named));
         }
         Some(coverage)
     }
@@ -208,25 +213,7 @@ impl Report {
         if !vacant.is_empty() {
             coverage.note(format!("{} without data", counted(vacant.len() as u64, "folder")), Empty);
         }
-
-        // A judge that can't do without these parts has a gap, a cause or an unknown result for them.
-        let read = others.iter().filter(|input| input.state == InputState::Read);
-        coverage.name(read.clone().map(|input| input.skipped.total()).sum(), "piece", "of the input skipped");
-        if self.cause.is_none() {
-            coverage.name(read.clone().filter(|input| input.is_barren()).count() as u64, "input", "without data");
-        }
-        if read.count() > 0 {
-            let unreadable = others.iter().filter(|input| input.state == InputState::Unreadable);
-            coverage.name(unreadable.count() as u64, "input", "unreadable");
-        }
-        coverage.name(others.iter().filter(|input| input.is_passed_over()).count() as u64, "file", "ignored");
-        if self.repairs.iter().any(|repair| repair.id == Completeness::SAMPLING) {
-            coverage.note("the traces are sampled", Named);
-        }
-        if let Some(filtered) = &self.filtered {
-            let unselected = filtered.read.spans.saturating_sub(filtered.matching.spans);
-            coverage.name(unselected, "span", "not selected");
-        }
+        coverage.stress(|coverage| self.name_unread(coverage, &others));
 
         let gaps = self.gate.iter().flat_map(|gate| &gate.gaps).filter(|gap| gap.judge.is_none());
         for (answer, state) in [(Answer::Unknown, "missing data in"), (Answer::Empty, "no data from")] {
@@ -246,6 +233,27 @@ impl Report {
             coverage.note(format!("{kind}: {detail}"), OmissionEffect::Unknown);
         }
         coverage
+    }
+
+    /// A judge that can't do without these parts has a gap, a cause or an unknown result for them.
+    fn name_unread(&self, coverage: &mut Coverage, inputs: &[&InputAccount]) {
+        let read = inputs.iter().filter(|input| input.state == InputState::Read);
+        coverage.name(read.clone().map(|input| input.skipped.total()).sum(), "piece", "of the input skipped");
+        if self.cause.is_none() {
+            coverage.name(read.clone().filter(|input| input.is_barren()).count() as u64, "input", "without data");
+        }
+        if read.count() > 0 {
+            let unreadable = inputs.iter().filter(|input| input.state == InputState::Unreadable);
+            coverage.name(unreadable.count() as u64, "input", "unreadable");
+        }
+        coverage.name(inputs.iter().filter(|input| input.is_passed_over()).count() as u64, "file", "ignored");
+        if self.repairs.iter().any(|repair| repair.id == Completeness::SAMPLING) {
+            coverage.note("the traces are sampled", Named);
+        }
+        if let Some(filtered) = &self.filtered {
+            let unselected = filtered.read.spans.saturating_sub(filtered.matching.spans);
+            coverage.name(unselected, "span", "not selected");
+        }
     }
 }
 

@@ -8,6 +8,7 @@ mod annotate;
 mod change;
 mod check;
 mod clocks;
+mod closing;
 mod completeness;
 mod conclusion;
 mod coverage;
@@ -59,6 +60,8 @@ pub use check::{
 };
 #[doc(hidden)]
 pub use clocks::{Causality, ClockComparison, ClockEntry, ComparedSpan, Diagrams, EventClock, OrderClocks, SpaceTime};
+#[doc(hidden)]
+pub use closing::Closing;
 #[doc(hidden)]
 pub use completeness::Completeness;
 pub use conclusion::AnomalyIds;

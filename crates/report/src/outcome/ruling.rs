@@ -8,6 +8,8 @@ use std::collections::BTreeSet;
 pub struct Ruling {
     /// Not only the worst, because [`Leniency`] may pardon that one.
     answers: BTreeSet<Answer>,
+    /// The verdict of each problem.
+    found: Vec<Answer>,
     coverage: Vec<Coverage>,
 }
 
@@ -25,7 +27,8 @@ pub struct Leniency {
 impl Ruling {
     /// `found` has the verdicts of what the judges have found. They can only fail a run: a pass comes from a coverage.
     pub fn new(found: impl IntoIterator<Item = Answer>, coverage: Vec<Coverage>) -> Self {
-        let mut answers: BTreeSet<Answer> = found.into_iter().filter(|answer| *answer != Answer::Holds).collect();
+        let found: Vec<Answer> = found.into_iter().filter(|answer| *answer != Answer::Holds).collect();
+        let mut answers: BTreeSet<Answer> = found.iter().copied().collect();
         answers.extend(coverage.iter().flat_map(Coverage::omissions).filter_map(|omission| omission.effect.answer()));
 
         if answers.is_empty() && coverage.iter().any(|coverage| coverage.judge() != Judge::Inputs) {
@@ -33,7 +36,7 @@ impl Ruling {
         }
         // Without a verdict, there is nothing to limit.
         let coverage = coverage.into_iter().filter(|_| !answers.is_empty()).map(Coverage::completed).collect();
-        Self { answers, coverage }
+        Self { answers, found, coverage }
     }
 
     /// The verdict; `None` if nothing was judged, such as traces without a severity threshold.
@@ -44,6 +47,11 @@ impl Ruling {
     /// The verdict, and the milder ones that would also fail the run.
     pub fn answers(&self) -> impl Iterator<Item = Answer> + '_ {
         self.answers.iter().copied()
+    }
+
+    /// How many problems have this verdict.
+    pub(super) fn found(&self, answer: Answer) -> u64 {
+        self.found.iter().filter(|found| **found == answer).count() as u64
     }
 
     /// What each judge has covered.
@@ -65,8 +73,7 @@ impl Ruling {
 
     /// What was decided, and then what was not; `None` without a verdict, or if an error came before any judge.
     pub fn ground(&self) -> Option<String> {
-        // A missing history explains much of the rest, so it comes first.
-        let missing = self.coverage.iter().filter(|it| it.judge() == Judge::Checks && it.what_was_decided().is_none());
+        let missing = self.coverage.iter().filter(|it| it.lacks_history());
         let missing = missing.flat_map(Coverage::omissions).map(|omission| omission.reason);
         let decided = self.coverage.iter().filter_map(Coverage::what_was_decided);
         let omitted = self.coverage.iter().flat_map(Coverage::omissions).map(|omission| omission.reason);

@@ -371,7 +371,7 @@ fn serve(args: &Arguments, global: &Global, loaded: Option<&Loaded>) -> Result<u
             counting.clone()
         };
         let [ruling, shown] = [counting, shown].map(|summaries| {
-            let violations = summaries.iter().filter(|summary| summary.violations > 0).map(|_| Answer::Violated);
+            let violations = summaries.iter().flat_map(|summary| (0..summary.violations).map(|_| Answer::Violated));
             Ruling::new(violations, summaries.iter().map(|summary| summary.coverage()).collect())
         });
 
