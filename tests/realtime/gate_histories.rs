@@ -25,8 +25,11 @@ fn project() -> Desk {
         {
             line["process"] = "ann".into();
             line["key"] = key.into();
-            line["call_ns"] = (at * 4_000_000).into();
-            line["return_ns"] = (at * 4_000_000 + 1_000_000).into();
+            line["call"] = (at * 4_000_000).into();
+            line["return"] = (at * 4_000_000 + 1_000_000).into();
+            if at == 0 {
+                line["time_unit"] = "ns".into();
+            }
             text += &format!("{line}\n");
         }
         folder.write(name, text);
