@@ -50,7 +50,7 @@ pub mod vocabulary;
 
 pub use budget::Shrink;
 #[doc(hidden)]
-pub use query::{Caveat, CaveatCause, PlainHistory, PromiseError, Promised, PromisedHistory, separate_starts};
+pub use query::{Caveat, CaveatCause, PlainHistory, PromiseError, Promised, PromisedHistory, names, separate_starts};
 pub use query::{ClockBounds, Clocks, CustomModel, HappensBefore, Prepared, Query, QueryError, Replay};
 pub use suggest::{no_such, suggest};
 pub use verdict::Outcome;

@@ -20,6 +20,7 @@ mod infer;
 mod initial;
 mod lattice;
 mod left_over;
+pub mod names;
 mod objects;
 mod partial;
 mod promises;

@@ -28,6 +28,7 @@ pub use values::ToValue;
 
 use crate::explain::{Style, text};
 use crate::history::{Completion, History, HistoryBuilder, Value};
+use crate::query::names::renamed;
 use crate::query::{Query, prepare};
 use crate::verdict::Verdict;
 use std::collections::BTreeMap;
@@ -161,6 +162,11 @@ fn judge(history: &History, query: &Query<'_>) -> Result<(), String> {
     if history.len() == history.pending() {
         return Err("no operation succeeded, so nothing was tested".to_owned());
     }
+
+    // The names are those that `causet check` accepts.
+    let renamed = renamed(history, query.model);
+    let history = renamed.as_ref().map_or(history, |(renamed, _)| renamed);
+
     let prepared = prepare(history, query).map_err(|error| error.to_string())?;
     let outcome = prepared.check(query.property).map_err(|error| error.to_string())?;
     let subject = format!("{} {}", outcome.property, outcome.model);

@@ -167,3 +167,25 @@ fn a_model_of_ones_own_does_not_pass_until_an_operation_succeeds() {
     ann.invoke("read", (), ()).ok(2);
     check();
 }
+
+#[test]
+fn operations_may_have_the_names_that_the_command_accepts() {
+    let recorded = |[write, read]: [&'static str; 2], result: u64| {
+        let recorder = HistoryRecorder::new();
+        let client = recorder.client("ann");
+        client.invoke(write, "x", 1).ok(());
+        client.invoke(write, "x", 2).ok(());
+        client.invoke(read, "x", ()).ok(result);
+        recorder
+    };
+
+    for names in [["set", "get"], ["Put", "Get"], ["store", "load"]] {
+        recorded(names, 2).assert_holds("kv", "linearizable");
+        let message = panic_message(|| recorded(names, 1).assert_holds("kv", "linearizable"));
+        assert!(message.starts_with("violated: linearizable kv"), "{names:?}: {message}");
+    }
+
+    // An `update` need not replace the value, so it is not taken for a `put`.
+    let message = panic_message(|| recorded(["update", "get"], 2).assert_holds("kv", "linearizable"));
+    assert!(message.contains("update"), "{message}");
+}
