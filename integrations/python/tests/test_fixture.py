@@ -83,6 +83,38 @@ def test_a_history_is_checked_unless_the_test_did_it(tmp_path: Path) -> None:
     ], output
 
 
+OWN_NAMES = """
+import pathlib
+import pytest
+
+def record(recorder):
+    with recorder.client("ann").call("remember", "x", 1) as call:
+        call.ok()
+    with recorder.client("ann").call("recall", "x") as call:
+        call.ok(1)
+
+def test_without_a_model(causet_recorder):
+    record(causet_recorder)
+
+@pytest.mark.causet(model="kv")
+def test_with_a_model(causet_recorder):
+    record(causet_recorder)
+
+@pytest.mark.causet(config=pathlib.Path(__file__).with_name("causet.toml"))
+def test_as_advised(causet_recorder):
+    record(causet_recorder)
+"""
+
+
+def test_advice_to_configure_can_be_followed(tmp_path: Path) -> None:
+    (tmp_path / "test_names.py").write_text(OWN_NAMES)
+    (tmp_path / "causet.toml").write_text('[history]\noperations = { remember = "put", recall = "get" }\n')
+    output = run_pytest(tmp_path / "test_names.py", tmp_path).stdout
+    assert "test_as_advised PASSED" in output
+    failures = output.split("= FAILURES =")[1].split("short test summary")[0]
+    assert failures.count("in [history]") == failures.count('with config="causet.toml"') == 2, output
+
+
 WARNED = """
 import pytest
 

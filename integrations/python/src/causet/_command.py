@@ -19,6 +19,11 @@ StrPath = str | os.PathLike[str]
 # Passed, violated, inconclusive, nothing to check.
 _EXIT_CODES_WITH_A_RESULT = (0, 1, 3, 4)
 
+_HOW_TO_CONFIGURE = (
+    'note: a causet.toml is read only if you name it, with config="causet.toml" in the call '
+    "or in the marker @pytest.mark.causet(…)\n"
+)
+
 
 class CausetError(Exception):
     """The command is missing, or gave no result: an input is unreadable, an option is wrong, or a model failed."""
@@ -114,7 +119,14 @@ def _run(
             )
         except OSError as error:
             raise CausetError(f"can't run {command[0]}: {error}") from error
+        output = done.stdout + done.stderr
+        if config is None and _advises_settings(output):
+            output += _HOW_TO_CONFIGURE
         if done.returncode in _EXIT_CODES_WITH_A_RESULT and path.exists():
-            return parse(json.loads(path.read_bytes()), done.stdout + done.stderr, done.returncode)
-    output = (done.stdout + done.stderr).strip()
-    raise CausetError(f"causet {verb} gave no result (exit code {done.returncode}): {output}")
+            return parse(json.loads(path.read_bytes()), output, done.returncode)
+    raise CausetError(f"causet {verb} gave no result (exit code {done.returncode}): {output.strip()}")
+
+
+def _advises_settings(output: str) -> bool:
+    """Whether the command refers to its configuration, by the name of the file or by the table for histories."""
+    return "causet.toml" in output or "[history" in output

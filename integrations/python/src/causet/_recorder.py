@@ -86,6 +86,7 @@ class Recorder:
         property: str | Sequence[str] = (),
         model_options: Mapping[str, object] | None = None,
         timeout: float | None = None,
+        config: StrPath | None = None,
         args: Sequence[str] = (),
         path: StrPath | None = None,
     ) -> Report:
@@ -99,6 +100,7 @@ class Recorder:
                 property=property,
                 model_options=model_options,
                 timeout=timeout,
+                config=config,
                 # An older command would warn of a field that it does not know.
                 args=[f"--ignore-field={_UNIT_FIELD}", *args],
             )
@@ -111,6 +113,7 @@ class Recorder:
         property: str | Sequence[str] = (),
         model_options: Mapping[str, object] | None = None,
         timeout: float | None = None,
+        config: StrPath | None = None,
         args: Sequence[str] = (),
         path: StrPath | None = None,
     ) -> None:
@@ -123,6 +126,7 @@ class Recorder:
             property=property,
             model_options=model_options,
             timeout=timeout,
+            config=config,
             args=args,
             path=path,
         )
