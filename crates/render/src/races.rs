@@ -1,6 +1,7 @@
 //! A race in plain lines, for the terminal and the formats for CI.
 
 use super::markup::shortened;
+use crate::numbers::counted;
 use crate::outcome::{Certainty, ExcuseKind, Race, RaceExample, RaceStep, Report};
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -32,6 +33,17 @@ pub(super) fn totals(report: &Report) -> Option<String> {
     } else {
         format!("races: {}; {coverage}", counts.join(", "))
     })
+}
+
+/// `2 races, 1 possible race`: only an observed one is simply called a race. `None` if there are none.
+pub(super) fn by_certainty(races: &[Race]) -> Option<String> {
+    let counts = Certainty::ALL.into_iter().filter_map(|certainty| {
+        let count = races.iter().filter(|race| race.certainty == certainty).count() as u64;
+        let noun =
+            if certainty == Certainty::Observed { "race".to_owned() } else { format!("{} race", certainty.id()) };
+        (count > 0).then(|| counted(count, &noun))
+    });
+    counts.reduce(|all, part| format!("{all}, {part}"))
 }
 
 /// What to set, if the first race depends on a level that nothing states.

@@ -97,6 +97,20 @@ fn an_accepted_race_hides_no_other() {
 }
 
 #[test]
+fn the_top_of_the_page_says_that_a_race_is_only_possible() {
+    let project = project();
+    let page = |input: &str| project.run(&format!("analyze {input} --report html")).exits(0).stdout;
+
+    let possible = page("possible");
+    let (top, rest) = possible.split_once("</header>").unwrap();
+    assert!(top.contains(">1 possible race; ") && !top.contains("1 race"));
+    assert!(rest.contains("This race is only possible") && rest.contains("shows how to record that"));
+
+    let observed = page("observed");
+    assert!(observed.contains(">1 race; ") && !observed.contains("only possible"));
+}
+
+#[test]
 fn each_report_has_the_race_and_its_values_only_on_request() {
     let project = project();
     for format in ["text", "json", "ndjson", "junit", "sarif", "html", "markdown"] {

@@ -40,7 +40,7 @@ pub(super) use parts::{Links, name, table};
 use super::cases::{Case, Level, cases, describe};
 use super::headline::{coverage, headline};
 use super::markup::{escape, shorten};
-use super::numbers::{count, counted, share};
+use super::numbers::{count, share};
 use super::opening::{self, Kind};
 use super::text::distinctions;
 use super::{Look, Renderer, Syntax, filtered, lattice};
@@ -273,12 +273,10 @@ fn top(report: &Report, (all, cards): (&[Case<'_>], &[Card<'_>]), setting: &Sett
 
 /// The headline, with the races that only the page has.
 fn summary(report: &Report) -> String {
-    match report.glance.races.len() as u64 {
-        0 if cause(report).is_some() => crate::headline::beside_a_problem(report),
-        0 => with_properties(report).unwrap_or_else(|| headline(report)),
-        races => {
-            format!("{}; {}", counted(races, "race"), crate::headline::beside_a_problem(report))
-        }
+    match crate::races::by_certainty(&report.glance.races) {
+        Some(races) => format!("{races}; {}", crate::headline::beside_a_problem(report)),
+        None if cause(report).is_some() => crate::headline::beside_a_problem(report),
+        None => with_properties(report).unwrap_or_else(|| headline(report)),
     }
 }
 

@@ -3,10 +3,16 @@
 use super::argument;
 use super::parts::{Links, name, prose};
 use crate::markup::escape;
-use crate::outcome::{Race, RaceExample, Reason};
+use crate::outcome::{Certainty, Race, RaceExample, Reason};
 use crate::races::{Boundary, STATEMENT_WIDTH, advice, boundaries, brief, notes};
 
 pub(super) fn race(out: &mut String, race: &Race, links: Links<'_>) {
+    if race.certainty == Certainty::Possible {
+        put!(
+            out,
+            "<p>This race is only possible: it depends on something that the traces do not show, which is listed below.</p>"
+        );
+    }
     put!(out, "<p>{}</p>", prose(&race.summary()));
     side_by_side(out, &race.example, links);
     if race.example.requests.len() > 1 {

@@ -220,10 +220,12 @@ impl MissingFact {
     pub fn advice(self) -> &'static str {
         match self {
             Self::Commit => {
-                "whether and when the writes were committed; add the line in `causet explain recording-races`"
+                "whether and when the writes were committed; `causet explain recording-races` shows how to record that"
             }
-            Self::RowCount => "how many rows a statement found; add the line in `causet explain recording-races`",
-            Self::Row => "which rows a read covered; the line in `causet explain recording-races` records returned ids",
+            Self::RowCount => {
+                "how many rows a statement found; `causet explain recording-races` shows how to record that"
+            }
+            Self::Row => "which rows a read covered; `causet explain recording-races` shows how to record their ids",
             Self::Key => "the keys of commands; `causet explain recording-races` shows how to record them",
             Self::Reply => "whether a conditional command of Redis succeeded; check the code",
             Self::Clocks => {
@@ -234,10 +236,10 @@ impl MissingFact {
             Self::Tenant => "whether both requests use the same tenant's data; set the schema in each request",
             Self::Identity => "whether both requests are attempts at the same task; their values differ",
             Self::Snapshot => {
-                "whether a read saw an old snapshot, as in a statement that waits, or at REPEATABLE READ, MySQL's default; `isolation` in [races] states the level"
+                "whether a read saw an old snapshot. It can if its statement waited for a lock, or at REPEATABLE READ, which is MySQL's default. State the level as `isolation` in [races]"
             }
             Self::Statement => {
-                "what a statement does that is cut off, lacks its parameters, is unknown, or may run a view or a function; check the code, or give --schema"
+                "what one of the statements does. Its text is incomplete or not understood, or it may use a view or a function. Check the code, or pass --schema"
             }
             Self::Server => "whether two addresses or names are one database, a replica or unrelated; use one for each",
             Self::Harm => "whether a later guard, write or retry made up for it; check the code",
