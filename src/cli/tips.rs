@@ -122,6 +122,10 @@ fn for_verb(error: &mut Error, command: &Command) -> Vec<String> {
         error.remove(ContextKind::SuggestedSubcommand);
     }
 
+    if typed == "version" {
+        return vec!["causet --version".to_owned()];
+    }
+
     let verbs = Verb::all(command);
     let mut tips: Vec<String> = verbs.iter().filter(|verb| verb.is_nested_as(&typed)).map(Verb::tip).collect();
     if !tips.is_empty() {

@@ -92,6 +92,7 @@ fn a_file_without_a_subcommand_gets_the_one_for_its_content() {
 
 #[test]
 fn common_guesses_get_a_hint() {
+    run("version").exits(2).says("tip: causet --version").omits("causet demo");
     run("graph").exits(2).says_all(&["causet order", "--to dot="]).omits("causet demo");
     #[cfg(feature = "collect")]
     run("collect --port 4317").exits(2).says("use `--listen").omits("--report");
@@ -131,6 +132,8 @@ fn the_demo_tells_its_story_on_a_screen_and_a_half_and_leaves_no_files() {
         "spans in",
         "concurrent",
         "Vector clocks",
+        "event A event B",
+        "later in real time, but no message had told its server",
         "stale read",
         "get → null",
         "why: unconfirmed-read",
@@ -184,6 +187,23 @@ fn each_command_of_the_demo_prints_what_the_demo_quotes() {
     let bug_step = truth["bug_steps"].as_array().unwrap().iter().find(|step| step["operation"] == *stale_read);
     let faulty = bug_step.unwrap()["node"].as_str().unwrap();
     assert!(demo.contains(&format!("node: {faulty};")), "{faulty}: {demo}");
+}
+
+#[test]
+fn each_rule_of_sarif_is_explained() {
+    use causet::outcome::{PairOutcome, RaceKind};
+
+    for rule in causet::report::OWN_RULES {
+        run(&format!("explain {}", rule.id)).exits(0).says_all(&[rule.summary, rule.help]);
+    }
+    for id in RaceKind::ALL.map(RaceKind::id).into_iter().chain(PairOutcome::ALL.map(PairOutcome::id)) {
+        run(&format!("explain {id}")).exits(0).says(id);
+    }
+
+    let desk = Desk::with(&[("empty.jsonl", String::new())]);
+    let sarif: Value = serde_json::from_str(&desk.run("races empty.jsonl --report sarif").stdout).unwrap();
+    let rule = sarif["runs"][0]["results"][0]["ruleId"].as_str().unwrap();
+    run(&format!("explain {rule}")).exits(0).says("rule in reports for CI");
 }
 
 #[test]

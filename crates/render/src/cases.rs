@@ -71,13 +71,44 @@ pub(super) fn story_length(cases: usize) -> usize {
     (STORIES / cases.max(1)).clamp(200, 20_000)
 }
 
-/// Rules that are not in a registry.
-pub(super) const OWN_RULES: [(&str, &str); 5] = [
-    ("change", "No call became worse"),
-    ("expectation", "The traces meet an [[expect]] of causet.toml"),
-    ("sweep", "No run of a sweep fails"),
-    ("completeness", "The data is complete"),
-    ("input", "The inputs can be read"),
+/// A rule of the reports for CI that no registry describes.
+#[doc(hidden)]
+pub struct OwnRule {
+    pub id: &'static str,
+    /// What holds if it is met.
+    pub summary: &'static str,
+    /// What a result with this rule means, and what to do about it.
+    pub help: &'static str,
+}
+
+/// The rules that are neither a property nor a detector.
+#[doc(hidden)]
+pub const OWN_RULES: [OwnRule; 5] = [
+    OwnRule {
+        id: "change",
+        summary: "No call became worse",
+        help: "A call or a test became worse than in the reference. See `causet diff --help`.",
+    },
+    OwnRule {
+        id: "expectation",
+        summary: "The traces meet an [[expect]] of causet.toml",
+        help: "The result names the expectation that is violated or undecided. See `causet explain gate`.",
+    },
+    OwnRule {
+        id: "sweep",
+        summary: "No run of a sweep fails",
+        help: "Some of the runs with different seeds failed. Repeat one of them with its `--seed`.",
+    },
+    OwnRule {
+        id: "completeness",
+        summary: "The data is complete",
+        help: "A part of the data is missing or was not examined, or there was nothing to check. The result says which.",
+    },
+    OwnRule {
+        id: "input",
+        summary: "The inputs can be read",
+        help: "An input could not be read. The error names the file and the reason.",
+    },
 ];
 
 impl Case<'_> {

@@ -35,6 +35,8 @@ mod text;
 mod timeline;
 
 #[doc(hidden)]
+pub use cases::{OWN_RULES, OwnRule};
+#[doc(hidden)]
 pub use headline::headline;
 pub use inert::{Syntax, inert};
 pub use json::{SCHEMA_VERSION, schema};

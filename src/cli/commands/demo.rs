@@ -67,12 +67,14 @@ fn raft(story: &RaftStory) -> Result<Vec<Step>, String> {
             lines: excerpt(&story.analysis, &["was cut off", " spans in ", " edges: ", "stale-leader-reads"])?,
         },
         Step {
-            title: "Look into the causal graph: did the acknowledged write (A) happen before that read (B)?".to_owned(),
+            title: "Look into the causal graph: do messages lead from the acknowledged write (A) to that read (B)?"
+                .to_owned(),
             command: format!("causet order {OUT}/traces.otlp.jsonl --from {write} --to {stale_read}"),
             lines: vector_clocks(&story.order)?,
         },
         Step {
-            title: "Check the clients' history for linearizability".to_owned(),
+            title: "Check linearizability: the read came later in real time, but no message had told its server"
+                .to_owned(),
             command: format!("causet check {OUT}/history.jsonl"),
             lines: [excerpt(&story.check, &["stale read"])?, timeline(&story.check)?].concat(),
         },

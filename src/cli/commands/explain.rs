@@ -6,6 +6,7 @@ use crate::cli::ids::Ids;
 use crate::cli::output::print;
 use crate::cli::registries::{self, Page};
 use crate::registry::no_such;
+use causet_render::OWN_RULES;
 use clap::CommandFactory;
 
 #[derive(Clone, Debug, clap::Args)]
@@ -34,12 +35,13 @@ pub(in crate::cli) fn run(args: &Arguments) -> Result<u8, String> {
     let found: Vec<&(String, Page)> =
         entries.iter().filter(|(path, page)| page.id == args.id || *path == args.id).collect();
     let Some(((_, page), others)) = found.split_first() else {
-        let rows = definitions.iter().map(Definition::text).collect::<Vec<_>>().join("\n");
+        let rows = own_rule(&args.id).into_iter().chain(definitions.iter().map(Definition::text));
+        let rows = rows.collect::<Vec<_>>().join("\n");
         let command = format!("`{0}` is a command: see `causet {0} --help`", args.id);
         return match Cli::command().find_subcommand(&args.id) {
             Some(_) if definitions.iter().any(Definition::is_in_glossary) => Ok(print(&format!("{command}\n\n{rows}"))),
             Some(_) => Err(command),
-            None if definitions.is_empty() => {
+            None if rows.is_empty() => {
                 invariant(&args.id).map(|text| print(&text)).ok_or_else(|| unknown(&args.id, &entries))
             }
             None => Ok(print(&rows)),
@@ -57,6 +59,12 @@ pub(in crate::cli) fn run(args: &Arguments) -> Result<u8, String> {
         text += &format!("\n#{}", definition.text());
     }
     Ok(print(&text))
+}
+
+/// What a rule of the reports for CI means, if no registry has it.
+fn own_rule(id: &str) -> Option<String> {
+    let rule = OWN_RULES.iter().find(|rule| rule.id == id)?;
+    Some(format!("# `{id}` (rule in reports for CI)\n\n- what holds if it passes: {}\n\n{}\n", rule.summary, rule.help))
 }
 
 /// What an invariant means in each system that has it.

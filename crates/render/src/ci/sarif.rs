@@ -68,7 +68,7 @@ fn rule(id: &str, described: &[Entry]) -> Value {
             "help": {"text": entry.documentation, "markdown": entry.documentation},
         }),
         None => {
-            let summary = OWN_RULES.iter().find(|(own, _)| *own == id).map_or(id, |(_, summary)| *summary);
+            let summary = OWN_RULES.iter().find(|own| own.id == id).map_or(id, |own| own.summary);
             json!({"id": id, "shortDescription": {"text": summary}})
         }
     }

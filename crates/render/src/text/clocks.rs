@@ -13,13 +13,13 @@ pub(super) fn text(out: &mut String, clocks: &OrderClocks, pair: &Pair, look: &L
         false => "by process, including assumed steps",
     };
     put!(out, "\n{HEAD}Vector clocks{HEAD:#}, {basis}");
-    table(out, clocks, look.limit.unwrap_or(usize::MAX));
+    table(out, clocks, pair, look.limit.unwrap_or(usize::MAX));
 
     // A late end or a coarse clock can order two spans without a path between their events.
     let is_ordered = ["before", "after"].contains(&pair.relation.as_str());
     for ClockComparison { first, second, lane, before } in &clocks.comparisons {
         let (Some(first), Some(second)) = (clocks.events.get(*first), clocks.events.get(*second)) else { continue };
-        let (earlier, later) = (title(first), title(second));
+        let (earlier, later) = (title(first, pair), title(second, pair));
         let conclusion = match before {
             true => format!("{earlier} is before {later}"),
             false if pair.relation == "concurrent" => format!("{earlier} is not before {later}"),
@@ -31,12 +31,18 @@ pub(super) fn text(out: &mut String, clocks: &OrderClocks, pair: &Pair, look: &L
     }
 }
 
-fn title(clock: &EventClock) -> String {
-    format!("{} of {}", clock.event, if clock.of == ComparedSpan::From { 'A' } else { 'B' })
+fn title(clock: &EventClock, pair: &Pair) -> String {
+    event_title(&clock.event, clock.of, pair)
+}
+
+/// `start of A`; or `event A` if the question is about one recorded event, whose name the answer has given already.
+pub(super) fn event_title(event: &str, of: ComparedSpan, pair: &Pair) -> String {
+    let (asked, letter) = if of == ComparedSpan::From { (&pair.from, 'A') } else { (&pair.to, 'B') };
+    if pair.exact && asked.event == event { format!("event {letter}") } else { format!("{event} of {letter}") }
 }
 
 /// The lanes that decide come first, whatever the limit, and their compared entries are in brackets.
-fn table(out: &mut String, clocks: &OrderClocks, limit: usize) {
+fn table(out: &mut String, clocks: &OrderClocks, pair: &Pair, limit: usize) {
     let mut rows: BTreeMap<&str, Vec<u64>> = BTreeMap::new();
     for (column, clock) in clocks.events.iter().enumerate() {
         for entry in &clock.vector {
@@ -48,7 +54,7 @@ fn table(out: &mut String, clocks: &OrderClocks, limit: usize) {
     let (mut shown, others): (Vec<_>, Vec<_>) = rows.iter().partition(|(lane, _)| deciding.contains(**lane));
     shown.extend(others.into_iter().take(limit.saturating_sub(deciding.len())));
 
-    let titles = Vec::from_iter(clocks.events.iter().map(title));
+    let titles = Vec::from_iter(clocks.events.iter().map(|clock| title(clock, pair)));
     let width = shown.iter().map(|(lane, _)| lane.chars().count()).max().unwrap_or(0);
     put!(out, "  {}  {DIM}{}{DIM:#}", " ".repeat(width), titles.join("  "));
     for &(lane, entries) in &shown {

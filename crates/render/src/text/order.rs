@@ -1,10 +1,12 @@
 //! The answers of `causet order` in the text report.
 
+use super::clocks::event_title;
 use super::more;
 use crate::Look;
 use crate::numbers::{count, counted, duration};
 use crate::outcome::{Concurrent, Evidenced, Order, OrderClocks, Pair, SpanEvent, Step};
 use crate::style::{DIM, GOOD, HEAD, ODD};
+use causet_report::outcome::ComparedSpan;
 
 pub(super) fn text(out: &mut String, order: &Order, clocks: Option<&OrderClocks>, look: &Look) {
     match order {
@@ -86,8 +88,8 @@ fn letter(place: &SpanEvent, pair: &Pair) -> String {
     let is =
         |asked: &SpanEvent| (&asked.span.trace_id, &asked.span.span_id) == (&place.span.trace_id, &place.span.span_id);
     match (is(&pair.from), is(&pair.to)) {
-        (true, false) => format!("{} of A", place.event),
-        (false, true) => format!("{} of B", place.event),
+        (true, false) => event_title(&place.event, ComparedSpan::From, pair),
+        (false, true) => event_title(&place.event, ComparedSpan::To, pair),
         _ => named(place),
     }
 }
