@@ -82,3 +82,9 @@ test("faults and violations show the clocks that causal-jsonl has for the whole 
     });
   }
 });
+
+test("the acknowledgment before a leader's reply has its name", async () => {
+  await inDiagram(report(STALE_READ), "#why-1", async (diagram) => {
+    assert.ok((await diagram.locator(".message text").allTextContents()).includes("appended"));
+  });
+});

@@ -34,8 +34,10 @@ pub(super) fn cut(
             let last = route.attempts_at_work(execution).last().copied();
             route.flow.iter().copied().filter(move |send| Some(*send) > last).take(MAX_CAUSED)
         });
-    let wanted =
-        marked.iter().copied().chain(ends).chain(requests).chain(way.iter().copied()).chain(disturbed).chain(caused);
+    // Without these, a leader would seem to answer before it has a quorum.
+    let confirmations = routes().flat_map(|route| route.confirmations(execution));
+    let needed = marked.iter().copied().chain(ends).chain(requests).chain(way.iter().copied());
+    let wanted = needed.chain(confirmations).chain(disturbed).chain(caused);
     let places = with_partners(execution, wanted);
     let chosen = Vec::from_iter(places.keys().copied());
 

@@ -142,6 +142,19 @@ impl Route {
         servers
     }
 
+    /// The messages that its result can have depended on, as one end of each: the replies of the deciding round, and for each
+    /// server between the last attempt and the reply, the first message that reached it and the last that it sent on.
+    pub(super) fn confirmations(&self, execution: &Execution<'_>) -> Vec<EventId> {
+        let mut events = self.replies.clone();
+        let attempt = self.attempts_at_work(execution).into_iter().rfind(|attempt| Some(*attempt) < self.reply);
+        let reach = Reach::of(execution, attempt.as_slice(), self.reply.as_slice());
+
+        for (server, last) in reach.last.iter().filter(|(server, last)| reach.includes(**server, **last)) {
+            events.extend([reach.first[server], *last]);
+        }
+        events
+    }
+
     /// The confirmers that its server can be said to have heard from. A database without traces of its own is not seen to pass
     /// anything on, so its other clients do not count.
     pub(super) fn informants(&self, execution: &Execution<'_>) -> Vec<Party> {
@@ -222,38 +235,61 @@ fn flow(execution: &Execution<'_>, deliveries: &[EventId]) -> Vec<EventId> {
     sends.into_iter().collect()
 }
 
+/// How far chains of messages between servers lead from some deliveries, and to some replies.
+struct Reach {
+    /// By server: its first event that is causally after a delivery.
+    first: BTreeMap<Party, EventId>,
+    /// By server: its last event that is causally before a reply.
+    last: BTreeMap<Party, EventId>,
+}
+
+impl Reach {
+    fn of(execution: &Execution<'_>, deliveries: &[EventId], replies: &[EventId]) -> Self {
+        let node = |event: EventId| execution.events[event].node;
+        let (mut first, mut last): (BTreeMap<Party, EventId>, BTreeMap<Party, EventId>) = Default::default();
+        let (Some(&start), Some(&end)) = (deliveries.iter().min(), replies.iter().max()) else {
+            return Self { first, last };
+        };
+        let message = |receive: EventId| {
+            let send = execution.events[receive].peer.filter(|send| execution.is_between_servers(*send))?;
+            Some((send, receive))
+        };
+        for delivery in deliveries {
+            first.entry(node(*delivery)).and_modify(|first| *first = (*delivery).min(*first)).or_insert(*delivery);
+        }
+        for (send, receive) in (start..=end).filter_map(message) {
+            if first.get(&node(send)).is_some_and(|first| *first <= send) {
+                first.entry(node(receive)).and_modify(|first| *first = receive.min(*first)).or_insert(receive);
+            }
+        }
+        for reply in replies {
+            last.entry(node(*reply)).and_modify(|last| *last = (*reply).max(*last)).or_insert(*reply);
+        }
+        for (send, receive) in (start..=end).rev().filter_map(message) {
+            if last.get(&node(receive)).is_some_and(|last| receive <= *last) {
+                last.entry(node(send)).and_modify(|last| *last = send.max(*last)).or_insert(send);
+            }
+        }
+        Self { first, last }
+    }
+
+    /// Whether an event of a server is on a chain from a delivery to a reply.
+    fn includes(&self, node: Party, event: EventId) -> bool {
+        self.first.get(&node).is_some_and(|first| *first <= event)
+            && self.last.get(&node).is_some_and(|last| event <= *last)
+    }
+}
+
 /// The servers that are causally after a delivery and before a reply, by messages between servers.
 fn witnesses(execution: &Execution<'_>, deliveries: &[EventId], replies: &[EventId]) -> Vec<Party> {
     let node = |event: EventId| execution.events[event].node;
-    let (mut first, mut last): (BTreeMap<Party, EventId>, BTreeMap<Party, EventId>) = Default::default();
     let (Some(&start), Some(&end)) = (deliveries.iter().min(), replies.iter().max()) else { return Vec::new() };
-    let message = |receive: EventId| {
-        let send = execution.events[receive].peer.filter(|send| execution.is_between_servers(*send))?;
-        Some((send, receive))
-    };
-    for delivery in deliveries {
-        first.entry(node(*delivery)).and_modify(|first| *first = (*delivery).min(*first)).or_insert(*delivery);
-    }
-    for (send, receive) in (start..=end).filter_map(message) {
-        if first.get(&node(send)).is_some_and(|first| *first <= send) {
-            first.entry(node(receive)).and_modify(|first| *first = receive.min(*first)).or_insert(receive);
-        }
-    }
-    for reply in replies {
-        last.entry(node(*reply)).and_modify(|last| *last = (*reply).max(*last)).or_insert(*reply);
-    }
-    for (send, receive) in (start..=end).rev().filter_map(message) {
-        if last.get(&node(receive)).is_some_and(|last| receive <= *last) {
-            last.entry(node(send)).and_modify(|last| *last = send.max(*last)).or_insert(send);
-        }
-    }
-    let is_between = |node: Party, event: EventId| {
-        first.get(&node).is_some_and(|first| *first <= event) && last.get(&node).is_some_and(|last| event <= *last)
-    };
+    let reach = Reach::of(execution, deliveries, replies);
+
     // The sender of a message whose own records are lost may have taken part too.
     let orphans =
         (start..=end).filter(|id| execution.events[*id].act == Act::Receive && execution.events[*id].peer.is_none());
-    let unrecorded = orphans.filter(|id| is_between(node(*id), *id)).filter_map(|id| execution.events[id].to);
-    let recorded = last.iter().filter(|(node, last)| is_between(**node, **last)).map(|(node, _)| *node);
+    let unrecorded = orphans.filter(|id| reach.includes(node(*id), *id)).filter_map(|id| execution.events[id].to);
+    let recorded = reach.last.iter().filter(|(node, last)| reach.includes(**node, **last)).map(|(node, _)| *node);
     recorded.chain(unrecorded.filter(|node| execution.is_server(*node))).collect::<BTreeSet<_>>().into_iter().collect()
 }

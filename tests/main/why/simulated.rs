@@ -12,6 +12,26 @@ const STALE_READ: &str =
     "simulate raft --mutant local-read --faults partition --nodes 3 --clients 3 --ops 40 --keys 1 --duration 2s";
 
 #[test]
+fn the_diagram_has_the_acknowledgment_that_the_leader_waited_for() {
+    let why = violated(&Desk::new(), &format!("{STALE_READ} --seed 13")).why.remove(0);
+    let (nodes, events) = (&why.excerpt.nodes, &why.excerpt.events);
+    let name = |node: u32| nodes[node as usize].name.as_str();
+    let last_message = |from: &str, to: &str| {
+        let mut messages = why.excerpt.messages.iter();
+        let found = messages.rfind(|of| name(events[of.from as usize].node) == from && name(of.to_node) == to);
+        found.unwrap_or_else(|| panic!("no message from {from} to {to}: {:?}", why.excerpt))
+    };
+
+    let chain = [("c1", "n1"), ("n1", "n2"), ("n2", "n1"), ("n1", "c1")].map(|(from, to)| last_message(from, to));
+    assert_eq!(chain.map(|message| message.label.as_str()), ["write", "append-entries", "appended", "reply"]);
+    assert!(chain.windows(2).all(|pair| pair[0].to.is_some_and(|receive| receive < pair[1].from)), "{chain:?}");
+
+    // The old leader heard from no other server before it answered.
+    let mut received = why.excerpt.messages.iter().filter(|of| of.to.is_some() && name(of.to_node) == "n3");
+    assert!(received.all(|of| nodes[events[of.from as usize].node as usize].is_client));
+}
+
+#[test]
 fn all_verbs_give_the_same_explanation() {
     let folder = Desk::new();
     let simulated = violated(&folder, &format!("{STALE_READ} --seed 13 --out run")).why.remove(0);

@@ -168,6 +168,13 @@ class Diagram {
     return [...lines, ...times];
   }
 
+  /** Whether a receive is the last event of its node before a step, as an acknowledgment before a reply. @param {number | null} receive */
+  leadsToStep(receive) {
+    const { events, steps } = this.excerpt;
+    const next = receive === null ? -1 : events.findIndex(({ node }, at) => at > receive && node === events[receive].node);
+    return next >= 0 && steps.includes(next);
+  }
+
   /** @param {Layout} layout */
   messages({ isListed, places, point, relations, written }) {
     const { messages, events, steps } = this.excerpt;
@@ -181,10 +188,12 @@ class Diagram {
       const isTold = relations ? from === this.selected || to === this.selected : steps.includes(from) || steps.includes(to ?? -1);
       const state = isTold ? " told" : relations?.[to ?? from] === "future" ? " faint" : "";
       const end = to === null ? svg("path", { class: "cross", d: `M${x - 4} ${y - 4}l8 8m0-8l-8 8` }) : arrowhead(x2, y2, x - x1, y - y1, 7);
-      // More losses usually follow a lost message, so its label is on its left.
+      const isCause = !isTold && !relations && this.leadsToStep(to);
+      // More losses usually follow a lost message, and a reply follows its cause, so their labels are on the left.
+      const isLeft = to === null || isCause;
       const text = shorten(label, 24);
-      const isNamed = isTold || (!relations && steps.length === 0);
-      const name = isNamed && !isListed && text !== "" && this.write(written, text, (x1 + x) / 2 + (to === null ? -8 - text.length * 6.8 : 8), y1 + (y - y1) * 0.5 + Math.sign(y1 - y) * 12);
+      const isNamed = isTold || isCause || (!relations && steps.length === 0);
+      const name = isNamed && !isListed && text !== "" && this.write(written, text, (x1 + x) / 2 + (isLeft ? -8 - text.length * 6.8 : 8), y1 + (y - y1) * 0.5 + Math.sign(y1 - y) * 12);
       return svg("g", { class: `message${to === null ? " lost" : ""}${state}` }, svg("title", {}, to === null ? `${label} (no receipt recorded)` : label), svg("line", { x1, y1, x2, y2 }), end, name);
     });
   }
