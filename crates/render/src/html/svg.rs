@@ -243,11 +243,7 @@ fn rows<'a>(operations: &[&'a ViolatingOperation]) -> Vec<(&'a str, Vec<&'a Viol
 /// The text in the bar of an operation.
 fn label(operation: &ViolatingOperation, example: &Violation) -> String {
     let label = shorten(&full_label(operation), MAX_LABEL_CHARS);
-    match () {
-        () if Some(operation.index) == example.failed_at => label + " ✗",
-        () if example.is_context(operation) => label + " (context)",
-        () => label,
-    }
+    if Some(operation.index) == example.failed_at { label + " ✗" } else { label }
 }
 
 /// Draws an operation in a nested `svg`, which clips it.
@@ -260,9 +256,11 @@ fn bar(body: &mut String, operation: &ViolatingOperation, example: &Violation, (
     };
     // A pending operation extends beyond the frame, so that its right edge is invisible.
     let inner = if operation.ret.is_some() { "100%" } else { "110%" };
+    // In the label, this would push the failed operation off a narrow screen. The bar is dotted instead.
+    let role = if example.is_context(operation) { " (context)" } else { "" };
     let _ = write!(
         body,
-        "<svg x=\"{x}%\" y=\"{top}\" width=\"{width}%\" height=\"{BAR}\"><title>{}</title>\
+        "<svg x=\"{x}%\" y=\"{top}\" width=\"{width}%\" height=\"{BAR}\"><title>{}{role}</title>\
          <rect class=\"{class}\" width=\"{inner}\" height=\"{BAR}\"/><text class=\"t\" x=\"6\" y=\"16\">{}</text></svg>",
         escape(&about(operation)),
         escape(&label(operation, example))
