@@ -36,7 +36,7 @@ impl Obstacle {
     fn state(self) -> &'static str {
         match self {
             Self::OnlyInBase => "only in the base",
-            Self::OnlyInHead => "only in the head",
+            Self::OnlyInHead => Coverage::ONLY_IN_HEAD,
             Self::NoDuration => "without durations",
             Self::TooFewCalls => "too rare for a latency test",
         }

@@ -120,6 +120,10 @@ pub struct Coverage {
 }
 
 impl Coverage {
+    /// The state of operations that a comparison can't judge because they are new.
+    #[doc(hidden)]
+    pub const ONLY_IN_HEAD: &str = "only in the head";
+
     /// A judge that has decided none of its units yet.
     pub fn given(judge: Judge, given: u64) -> Self {
         Self { judge, given, decided: 0, extent: None, rest: Vec::new(), stressed: Vec::new() }
@@ -172,6 +176,13 @@ impl Coverage {
         let known = self.rest.len();
         add(self);
         self.stressed.extend(self.rest.iter().skip(known).map(|omission| omission.reason.clone()));
+    }
+
+    /// Stresses the omissions with this state, in a coverage that was stored.
+    pub(super) fn stressing(mut self, state: &str) -> Self {
+        let reasons = self.rest.iter().map(|omission| &omission.reason);
+        self.stressed.extend(reasons.filter(|reason| reason.contains(state)).cloned());
+        self
     }
 
     pub(super) fn stresses(&self, omission: &Omission) -> bool {

@@ -199,7 +199,9 @@ impl Report {
         self.fail_on?;
         // As with findings, the released form only says what was read.
         let read = self.diff.as_ref().map(|diff| all_decided(Judge::Traces, diff.base.traces + diff.head.traces));
-        self.analysis.coverage_of(Judge::Changes).cloned().or(read)
+        // A route that became slower may hide among the new operations, under other ids.
+        let compared = self.analysis.coverage_of(Judge::Changes).cloned();
+        compared.map(|coverage| coverage.stressing(Coverage::ONLY_IN_HEAD)).or(read)
     }
 
     fn of_inputs(&self) -> Coverage {
