@@ -176,6 +176,9 @@ fn judge(history: &History, query: &Query<'_>) -> Result<(), String> {
         Verdict::Unknown(cause) => Err(format!("unknown: {subject}: {cause}")),
         Verdict::Violated(counterexamples) => {
             let mut message = format!("violated: {subject}");
+            if let Some((_, assumption)) = &renamed {
+                message += &format!("\nassumed: {assumption}");
+            }
             for counterexample in &counterexamples {
                 message += &format!("\n{}", text(history, counterexample, Style::default()));
             }

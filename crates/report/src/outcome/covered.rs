@@ -125,13 +125,14 @@ impl Report {
                     .with_extent(counted(search.operations, "operation"));
                 coverage.omit(unknown, "undecided", OmissionEffect::Unknown);
                 let unjudged = search.unjudged.as_ref().map_or(0, |unjudged| unjudged.seeds);
-                coverage.name(unjudged, "run", "without a check of the history");
+                coverage.stress(|coverage| coverage.name(unjudged, "run", "without a check of the history"));
                 coverage
             }
             LabReport::Exhaustive(search) if search.found.is_none() => {
                 let mut coverage = all_decided(Judge::Runs, search.runs).with_extent(counted(search.states, "state"));
                 if !search.complete {
-                    coverage.note(format!("none longer than {}", counted(search.steps, "step")), Named);
+                    let bound = format!("none longer than {}", counted(search.steps, "step"));
+                    coverage.stress(|coverage| coverage.note(bound, Named));
                 }
                 coverage
             }
