@@ -84,6 +84,8 @@ fn their_histories_show_known_bugs() {
         let shows = |seed| {
             let mut experiment = pipelines(system, seed);
             experiment.mutant = Some(lab::files::mutant_of(experiment.system, bug).unwrap());
+            // A real server with a seeded bug stores its rows eagerly.
+            experiment.options.retain(|(name, _)| name != "rows");
             judged(&experiment).found(JudgedBy::History)
         };
         assert!((0..200).any(shows), "{bug}");
