@@ -130,9 +130,10 @@ fn an_omitted_result_may_be_the_initial_zero() {
 fn a_title_above_a_table_is_passed_over_but_a_cut_row_is_not() {
     let desk = Desk::new();
     desk.write("causet.toml", "[history]\ncolumns = ['client', 'op', 'key', 'value', 'start', 'end']");
-    for (above, code) in
-        [("Run 12\n", 0), ("Run 12,,,,,", 0), ("Run 12, node 3", 0), ("# a,b,c,d,e,1", 0), ("a,put,k,2", 2)]
-    {
+    let titles = [("Run 12\n", 0), ("Run 12,,,,,", 0), ("Run 12, node 3", 0), ("# a,b,c,d,e,1", 0)];
+    // A row may omit its trailing empty cells, but an operation without a time is still unreadable.
+    let cut_rows = [("a,put", 2), ("a,put,k,2", 3), ("a,put,k,2,,", 3)];
+    for (above, code) in titles.into_iter().chain(cut_rows) {
         desk.write("h.csv", format!("{above}\na,put,k,1,10,15\nb,get,k,1,20,25\n"));
         desk.run("check h.csv").assert_exit(&[code], above);
     }
