@@ -49,12 +49,12 @@ fn read(source: &mut Source, into: &mut Reading) -> io::Result<()> {
         let begin = at.byte;
         for (at, line) in each_line(at, bytes) {
             let earlier_logger = logger;
-            let (said, continues) = match logger.may_have_written(line, may_continue) {
+            let (mut said, continues) = match logger.may_have_written(line, may_continue) {
                 true => read_line(at, line, may_continue, &mut keywords),
                 false => (Said::Other, true),
             };
             if earlier_logger == OperationLogger::Other && logger == OperationLogger::Jepsen {
-                into.skipped.push(at, "Jepsen's operations begin here, but another logger has printed some before");
+                said = Said::Bad(at, "Jepsen's operations begin here, but another logger printed some before".into());
             }
 
             // A map that a message prints, such as the test or its results, has lines that look like broken operations.
@@ -193,7 +193,7 @@ fn read_line(at: At, line: &[u8], continues: bool, keywords: &mut Strings) -> (S
     if is_log_line(line) {
         return (Said::Other, true);
     }
-    if continues && !has_operation_words(line) && !begins_as_operation(line) {
+    if continues && !line.contains(&0) && !has_operation_words(line) && !begins_as_operation(line) {
         return (Said::Other, true);
     }
     let reason = "expected an operation: process, :invoke, :ok, :fail or :info, name and value";
