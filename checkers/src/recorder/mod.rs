@@ -29,7 +29,7 @@ pub use values::ToValue;
 use crate::explain::{Style, text};
 use crate::history::{Completion, History, HistoryBuilder, Value};
 use crate::query::names::renamed;
-use crate::query::{Query, prepare};
+use crate::query::{Caveat, Query, prepare};
 use crate::verdict::Verdict;
 use std::collections::BTreeMap;
 use std::fmt::Display;
@@ -123,7 +123,8 @@ impl HistoryRecorder {
         builder.finish()
     }
 
-    /// Asserts that the history so far has a property, such as `linearizable`, with a model, such as `kv`.
+    /// Asserts that the history so far has a property, such as `linearizable`, with a model, such as `kv`. The warnings of
+    /// `causet check`, such as that a `queue` was not in FIFO order, go to the crate `log`.
     ///
     /// # Panics
     /// As [`HistoryRecorder::assert_query`].
@@ -139,8 +140,9 @@ impl HistoryRecorder {
     /// if the history tests nothing because no operation or no read succeeded.
     #[track_caller]
     pub fn assert_query(&self, query: &Query<'_>) {
+        let unchecked = Caveat::of_model_name(query.model).map(|caveat| format!("\nwarning: {}", caveat.text));
         if let Err(message) = judge(&self.history(), query) {
-            panic!("{message}");
+            panic!("{message}{}", unchecked.unwrap_or_default());
         }
     }
 
@@ -170,6 +172,14 @@ fn judge(history: &History, query: &Query<'_>) -> Result<(), String> {
     let prepared = prepare(history, query).map_err(|error| error.to_string())?;
     let outcome = prepared.check(query.property).map_err(|error| error.to_string())?;
     let subject = format!("{} {}", outcome.property, outcome.model);
+
+    // Some warnings need a search of their own.
+    if log::log_enabled!(log::Level::Warn) {
+        for caveat in Caveat::of_model_name(query.model).into_iter().chain(prepared.warned(query.property)) {
+            log::warn!("{subject}: {}", caveat.text);
+        }
+    }
+
     match outcome.verdict {
         Verdict::Holds(_) if prepared.observes_nothing() => Err("no read returned, so nothing was tested".to_owned()),
         Verdict::Holds(_) => Ok(()),

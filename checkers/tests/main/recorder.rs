@@ -189,3 +189,39 @@ fn operations_may_have_the_names_that_the_command_accepts() {
     let message = panic_message(|| recorded(["update", "get"], 2).assert_holds("kv", "linearizable"));
     assert!(message.contains("update"), "{message}");
 }
+
+struct Warnings(Mutex<Vec<String>>);
+
+impl log::Log for Warnings {
+    fn enabled(&self, _: &log::Metadata<'_>) -> bool {
+        true
+    }
+
+    fn log(&self, record: &log::Record<'_>) {
+        self.0.lock().unwrap().push(record.args().to_string());
+    }
+
+    fn flush(&self) {}
+}
+
+#[test]
+fn a_queue_says_that_its_order_is_not_checked_and_warns_if_it_is_wrong() {
+    static WARNINGS: Warnings = Warnings(Mutex::new(Vec::new()));
+    log::set_logger(&WARNINGS).unwrap();
+    log::set_max_level(log::LevelFilter::Warn);
+    let has_said = |text: &str| WARNINGS.0.lock().unwrap().iter().any(|warning| warning.contains(text));
+
+    let assert_queue = |taken: [i64; 2]| {
+        let recorder = HistoryRecorder::new();
+        let ann = recorder.client("ann");
+        [1, 2].into_iter().for_each(|element| ann.invoke("enqueue", (), element).ok(()));
+        taken.into_iter().for_each(|element| ann.invoke("dequeue", (), ()).ok(element));
+        recorder.assert_holds("queue", "linearizable");
+    };
+
+    assert_queue([1, 2]);
+    assert!(has_said("the order is not checked") && !has_said("not in FIFO order"));
+    assert_queue([2, 1]);
+    assert!(has_said("not in FIFO order"));
+    assert!(panic_message(|| assert_queue([1, 1])).contains("`fifo-queue`"));
+}
