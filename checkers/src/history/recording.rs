@@ -12,9 +12,15 @@ pub struct Loss {
     pub until: i64,
     /// What happened, as a clause: "the collector was down".
     pub reason: Arc<str>,
+    /// Whether it is only presumed, because a client fell silent without recording its end.
+    pub is_silence: bool,
 }
 
 impl Loss {
+    pub fn new(from: i64, until: i64, reason: impl Into<Arc<str>>) -> Self {
+        Self { from, until, reason: reason.into(), is_silence: false }
+    }
+
     pub(crate) fn overlaps(&self, from: i64, until: i64) -> bool {
         self.from <= until && from <= self.until
     }
@@ -36,6 +42,7 @@ impl Loss {
     pub(crate) fn widen(&mut self, other: &Self) {
         self.from = self.from.min(other.from);
         self.until = self.until.max(other.until);
+        self.is_silence &= other.is_silence;
     }
 }
 

@@ -124,8 +124,13 @@ impl Options<'_> {
     /// The option [`Self::SILENCE`]; `None` if it is malformed.
     #[doc(hidden)]
     pub fn silence(&self) -> Option<std::time::Duration> {
-        let seconds = self.get(Self::SILENCE.name).map_or_else(|| Self::SILENCE.default.parse().ok(), Value::as_int)?;
-        u64::try_from(seconds).ok().map(std::time::Duration::from_secs)
+        Some(std::time::Duration::from_secs(self.whole_number(&Self::SILENCE)?.unsigned_abs()))
+    }
+
+    /// An option that is 0 or more, or else its documented default; `None` if it is malformed.
+    pub(crate) fn whole_number(&self, option: &OptionDoc) -> Option<i64> {
+        let number = self.get(option.name).map_or_else(|| option.default.parse().ok(), Value::as_int);
+        number.filter(|number| *number >= 0)
     }
 
     /// The option's value, if given.

@@ -118,9 +118,7 @@ pub(super) static ENTRY: ModelEntry = ModelEntry {
         if options.get(EVICTS.name).is_some_and(|value| value.as_bool().is_none()) {
             return Err((EVICTS.name, "true or false"));
         }
-        if options.get(RETRIES.name).is_some_and(|value| value.as_int().is_none_or(|retries| retries < 0)) {
-            return Err((RETRIES.name, "a whole number, 0 or more"));
-        }
+        options.whole_number(&RETRIES).ok_or((RETRIES.name, "a whole number, 0 or more"))?;
         let model = Kv { initial: options.value("initial") };
         super::map::for_kv(options)?.map_or_else(|| with_results(options, model.clone(), model), Ok)
     },

@@ -3,6 +3,7 @@
 
 mod dag;
 mod digraph;
+mod groups;
 mod list;
 mod lists;
 mod sort;
@@ -10,6 +11,7 @@ mod sort;
 pub(crate) use dag::{Checkpoint, Dag, Direction, Shift};
 pub(crate) use digraph::{Digraph, Edges};
 pub use digraph::{component_roots, short_cycles};
+pub use groups::NameGroups;
 pub(crate) use list::OrderedList;
 pub use lists::PackedLists;
 pub use sort::{NumericKey, Sort};

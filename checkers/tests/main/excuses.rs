@@ -14,6 +14,7 @@ const TICK: i64 = 40 * MILLISECOND;
 #[derive(Clone, Copy, Debug, PartialEq)]
 enum Gap {
     Loss,
+    Silence,
     KeylessChange,
     Sampling,
     Retry,
@@ -81,10 +82,11 @@ impl Run {
     fn with_gap(&mut self, gap: Gap, random: &mut Random) {
         let first = self.commands.len();
         match gap {
-            Gap::Loss => {
+            Gap::Loss | Gap::Silence => {
                 self.traffic(random, 8);
                 for lost in self.commands.drain(first + 2..first + 5) {
-                    self.losses.push(Loss { from: lost.call, until: lost.ret, reason: "a span was lost".into() });
+                    let loss = Loss::new(lost.call, lost.ret, "a span was lost");
+                    self.losses.push(Loss { is_silence: gap == Gap::Silence, ..loss });
                 }
             }
             Gap::KeylessChange => {
@@ -174,7 +176,7 @@ fn accuses(verdict: &Verdict) -> bool {
 
 #[test]
 fn no_gap_accuses_a_correct_server_under_any_budget() {
-    for gap in [Gap::Loss, Gap::KeylessChange, Gap::Sampling, Gap::Retry, Gap::Skew] {
+    for gap in [Gap::Loss, Gap::Silence, Gap::KeylessChange, Gap::Sampling, Gap::Retry, Gap::Skew] {
         let mut excused = 0;
         for seed in 0..crate::sized(40, 1000) {
             let mut random = Random(seed);
@@ -199,7 +201,7 @@ fn no_gap_accuses_a_correct_server_under_any_budget() {
 /// A sample has no place that is far from its gaps, and a change without a key reaches all that follows it.
 #[test]
 fn a_violation_far_from_every_gap_stays_after_any_traffic() {
-    for gap in [Gap::Loss, Gap::KeylessChange, Gap::Retry, Gap::Skew] {
+    for gap in [Gap::Loss, Gap::Silence, Gap::KeylessChange, Gap::Retry, Gap::Skew] {
         for seed in 0..crate::sized(16, 400) {
             let mut random = Random(seed);
             let mut run = Run::default();
@@ -274,5 +276,41 @@ fn the_retries_of_one_command_are_bounded() {
     for bad in [Value::Int(-1), Value::str("many")] {
         let options = [("retries".to_owned(), bad)];
         assert!(prepare(&history, &Query { model: Some("kv"), options: &options, ..Query::default() }).is_err());
+    }
+}
+
+#[test]
+fn a_verdict_names_a_silence_only_if_it_needs_it() {
+    for has_known_loss in [false, true] {
+        let mut run = Run::default();
+        run.violate(true);
+        run.losses.push(Loss { is_silence: true, ..Loss::new(0, run.now - 1, "a client is silent") });
+        run.losses.extend(has_known_loss.then(|| Loss::new(0, run.now, "a span was lost")));
+
+        let Verdict::Unknown(cause) = run.verdict(&within(None)) else { panic!("it is excused") };
+        assert_eq!(cause.detail.contains("silent"), !has_known_loss, "{cause:?}");
+    }
+}
+
+#[test]
+fn a_loss_elsewhere_hides_no_counterexample_that_skew_explains() {
+    for is_loss_first in [false, true] {
+        let mut run = Run { has_hosts: true, ..Run::default() };
+        for is_loss in [is_loss_first, !is_loss_first] {
+            if is_loss {
+                let from = run.now + TICK;
+                run.violate(true);
+                run.losses.push(Loss::new(from, run.now, "a span was lost"));
+            } else {
+                let old = run.put().input.clone();
+                run.put();
+                run.push("get", Value::Nil, old).host = 1;
+                run.put();
+            }
+            run.pause();
+        }
+
+        let verdict = run.verdict(&within(None));
+        assert!(matches!(verdict, Verdict::Violated(_)) && !accuses(&verdict), "{verdict:?}");
     }
 }

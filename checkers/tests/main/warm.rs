@@ -140,7 +140,7 @@ fn a_loss_excuses_only_the_violations_that_it_overlaps() {
         ("put 1, get 1, get null", 15, "unknown"),
         ("put 1, get 1, get null, get 1", 15, "violated"),
     ] {
-        let losses = vec![Loss { from: time, until: time, reason: "a span is missing".into() }];
+        let losses = vec![Loss::new(time, time, "a span is missing")];
         let history = sequence(text).recorded(Recording { losses, is_cache: true, ..Recording::default() });
         assert_eq!(check(&history, &Query::default()).unwrap().verdict.id(), expected, "{text}, lost at {time}");
     }

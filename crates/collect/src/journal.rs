@@ -44,8 +44,7 @@ impl JournalKeeper {
 
             // Exporters bridge a shorter downtime by trying again.
             if now - down > delay {
-                let loss =
-                    Loss { from: down.saturating_sub(delay), until: now, reason: "the collector was down".into() };
+                let loss = Loss::new(down.saturating_sub(delay), now, "the collector was down");
                 loss.append_to(&mut journal.losses);
             }
         }
@@ -90,8 +89,7 @@ impl JournalKeeper {
         let (mut journal, now) = (self.get(), wall_time());
         if journal.losses.last().is_none_or(|last| last.until < now) {
             let from = now.saturating_sub(journal.delay);
-            Loss { from, until: now + REFUSAL_STEP, reason: "the collector refused spans".into() }
-                .append_to(&mut journal.losses);
+            Loss::new(from, now + REFUSAL_STEP, "the collector refused spans").append_to(&mut journal.losses);
             self.write(&journal);
         }
     }

@@ -36,9 +36,7 @@ pub(crate) const EVICTS: OptionDoc = OptionDoc {
     guess: None,
 };
 
-/// The default of `maxRetriesPerRequest` in ioredis.
-const DEFAULT_RETRIES: i64 = 20;
-
+/// The default is that of `maxRetriesPerRequest` in ioredis.
 pub(crate) const RETRIES: OptionDoc = OptionDoc {
     name: "retries",
     summary: "how often a client may have retried an `INCR` or `APPEND` inside one Redis span",

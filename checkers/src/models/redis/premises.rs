@@ -1,6 +1,6 @@
 //! What the options of `kv` state about a Redis server: how its keys start, whether it evicts them, and how often clients retry.
 
-use super::{DEFAULT_RETRIES, EVICTS, RETRIES};
+use super::{EVICTS, RETRIES};
 use crate::history::commands::stored;
 use crate::history::{History, Value};
 use crate::models::Options;
@@ -27,7 +27,7 @@ impl Premises {
             contents: is_start_known.then(|| contents.collect()),
             absent: as_stored(&options.value("initial")),
             evicts: history.recording().evicts || options.value(EVICTS.name) == Value::Bool(true),
-            max_retries: options.value(RETRIES.name).as_int().unwrap_or(DEFAULT_RETRIES),
+            max_retries: options.whole_number(&RETRIES).unwrap_or(i64::MAX),
         }
     }
 

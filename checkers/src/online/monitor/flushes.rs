@@ -50,7 +50,7 @@ impl Flushes {
 
 impl Arrived {
     fn as_loss(&self, reason: &str) -> Loss {
-        Loss { from: self.flush.call, until: self.flush.ret, reason: reason.into() }
+        Loss::new(self.flush.call, self.flush.ret, reason)
     }
 
     fn as_delete(&self) -> LiveOperation {

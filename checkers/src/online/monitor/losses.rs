@@ -15,7 +15,7 @@ impl<R: Reporter> Monitor<R> {
         if keys.is_none() {
             self.miss(now);
         }
-        self.doubt_during(keys, None, &Loss { from, until, reason: "a command is not understood".into() }, now);
+        self.doubt_during(keys, None, &Loss::new(from, until, "a command is not understood"), now);
     }
 
     /// Notes that something unknown may have changed these keys (`None`: any key or register) of a database (`None`: any)
@@ -58,7 +58,7 @@ impl<R: Reporter> Monitor<R> {
         // The object without a key sees the operation itself, and may have a model for it.
         let keys: Vec<Value> = self.retractions.keys().filter(|key| !key.is_nil()).cloned().collect();
         self.retract(Some(&keys), None, call);
-        let period = Loss { from: call, until: OPEN, reason: unknown_change(function).into() };
+        let period = Loss::new(call, OPEN, unknown_change(function));
         period.append_to(self.doubts.entry(None).or_default());
         self.revise_violations(call, now);
     }
@@ -108,7 +108,7 @@ impl<R: Reporter> Monitor<R> {
         // A clock that is ahead may have moved the settled time beyond the batches that still wait.
         let from = self.arrivals.iter().map(|(_, latest)| *latest).fold(self.settled.unwrap_or(i64::MIN), i64::min);
         let until = self.arrivals.iter().map(|(_, latest)| *latest).fold(from, i64::max);
-        Loss { from, until, reason: "the live check omitted some spans".into() }.append_to(&mut self.omissions);
+        Loss::new(from, until, "the live check omitted some spans").append_to(&mut self.omissions);
         self.omitting_until = self.began + self.delay;
     }
 }

@@ -225,8 +225,8 @@ impl<R: Reporter> Monitor<R> {
         let is_read = matches!(&*whole.function, "multi-get" | "list");
         let parts = parts(&whole).filter(|_| key.is_nil());
         if parts.is_none() && !is_read && whole.status != Status::Fail {
-            let reason = "a write of several keys is not checked live".into();
-            Loss { from: whole.call, until: whole.ret, reason }.append_to(&mut self.omissions);
+            let reason = "a write of several keys is not checked live";
+            Loss::new(whole.call, whole.ret, reason).append_to(&mut self.omissions);
         }
 
         let is_one_part = parts.is_some() && matches!(whole.input.as_list(), Some([_]));

@@ -1,13 +1,13 @@
 //! Which servers may hold the same data, as far as a stream has shown: those that a chain of common keys connects.
 
-use std::collections::{BTreeMap, BTreeSet};
+use crate::order::NameGroups;
+use std::collections::BTreeSet;
 
 #[derive(Default)]
 pub(super) struct Servers {
     /// The servers that acknowledged a write.
     writable: BTreeSet<String>,
-    /// Another server of the same group, with a smaller name.
-    joined: BTreeMap<String, String>,
+    groups: NameGroups,
     has_changed_roles: bool,
 }
 
@@ -21,14 +21,10 @@ impl Servers {
 
     /// Notes that two servers have a key in common.
     pub(super) fn join(&mut self, one: &str, other: &str) {
-        let (one, other) = (self.group(one), self.group(other));
-        if one == other {
-            return;
+        if self.groups.of(one) != self.groups.of(other) {
+            self.has_changed_roles |= self.are_independent(one, other);
+            self.groups.join(one, other);
         }
-
-        let joins_primaries = self.has_primary(one) && self.has_primary(other);
-        self.joined.insert(one.max(other).to_owned(), one.min(other).to_owned());
-        self.has_changed_roles |= joins_primaries;
     }
 
     /// Whether, since the last call, the only primary has turned out to be one of several, or independent servers to be related.
@@ -46,18 +42,11 @@ impl Servers {
 
     /// Whether two servers belong to different primaries.
     pub(super) fn are_independent(&self, one: &str, other: &str) -> bool {
-        let (one, other) = (self.group(one), self.group(other));
+        let (one, other) = (self.groups.of(one), self.groups.of(other));
         one != other && self.has_primary(one) && self.has_primary(other)
     }
 
     fn has_primary(&self, group: &str) -> bool {
-        self.writable.iter().any(|server| self.group(server) == group)
-    }
-
-    fn group<'a>(&'a self, mut server: &'a str) -> &'a str {
-        while let Some(other) = self.joined.get(server) {
-            server = other;
-        }
-        server
+        self.writable.iter().any(|server| self.groups.of(server) == group)
     }
 }

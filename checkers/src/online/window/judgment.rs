@@ -87,7 +87,7 @@ impl Window {
         });
 
         let until = self.early_until.unwrap_or(i64::MIN);
-        let loss = Loss { from: i64::MIN, until, reason: "the live check lacks the first writes of a key".into() };
+        let loss = Loss::new(i64::MIN, until, "the live check lacks the first writes of a key");
         Some(MissingWrites { loss, dependents: dependents.collect() })
     }
 
@@ -106,7 +106,7 @@ impl Window {
             Some(value) => self.has_appends || self.forgotten_values.contains(value, cut) && !rewritten.contains(value),
             None => operation.status != Status::Fail && !operation.is_blind_write(),
         });
-        let loss = Loss { from: i64::MIN, until: cut, reason: "the live check has forgotten old writes".into() };
+        let loss = Loss::new(i64::MIN, cut, "the live check has forgotten old writes");
         Some(MissingWrites { loss, dependents: dependents.collect() })
     }
 

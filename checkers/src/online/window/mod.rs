@@ -119,7 +119,7 @@ impl Window {
             counts.unanswered += operation.count();
         } else if self.is_forgotten(*call) && *ret < OPEN {
             if operation.may_change() {
-                self.doubt(Loss { from: *call, until: *ret, reason: "a write arrived too late".into() });
+                self.doubt(Loss::new(*call, *ret, "a write arrived too late"));
             }
             counts.late += 1;
             counts.unchecked += operation.count();
@@ -154,11 +154,7 @@ impl Window {
     /// Notes that the operations on the key up to a time were evicted.
     pub(super) fn lack_past(&mut self, until: i64) {
         self.evicted_until = Some(until);
-        self.doubt(Loss {
-            from: i64::MIN,
-            until,
-            reason: "the live check has forgotten a key at its memory limit".into(),
-        });
+        self.doubt(Loss::new(i64::MIN, until, "the live check has forgotten a key at its memory limit"));
     }
 
     pub(super) fn was_evicted(&self) -> bool {
@@ -532,8 +528,7 @@ impl Window {
     fn close<R: Reporter>(&mut self, cut: i64, mut state: Vec<LiveOperation>, judging: &mut Judging<'_, R>) {
         let excess = state.iter().take_while(|operation| !operation.has_returned()).count().saturating_sub(MAX_PENDING);
         if let Some(oldest) = state.drain(..excess).next() {
-            Loss { from: oldest.call, until: cut, reason: "too many writes have timed out".into() }
-                .append_to(&mut self.doubts);
+            Loss::new(oldest.call, cut, "too many writes have timed out").append_to(&mut self.doubts);
         }
         judging.counts.overflows += u64::from(excess > 0);
         if !judging.is_strict {

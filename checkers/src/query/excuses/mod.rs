@@ -68,9 +68,10 @@ pub(super) enum Admitted {
 fn all(admitted: Admitted) -> Vec<Box<dyn Excuse>> {
     let mut excuses: Vec<Box<dyn Excuse>> = vec![
         Box::new(retries::RetriedWrites::default()),
-        Box::new(losses::LostOperations),
+        Box::new(losses::LostOperations::Known),
         Box::new(keyless::KeylessChange::default()),
         Box::new(sampling::SampledTraces),
+        Box::new(losses::LostOperations::OfSilentClients),
         Box::new(skew::SkewedClocks),
     ];
     excuses.retain(|excuse| match admitted {

@@ -1,6 +1,6 @@
 //! Checks a key before and after a gap that has explained one of its violations. After each gap, it starts in an unknown state.
 
-use super::{Acquittal, Hearing, is_memoryless};
+use super::{Acquittal, Gap, Hearing, is_memoryless};
 use crate::history::{OPEN, Period, Recording, Status, Value};
 use crate::query::Query;
 use crate::query::partial::{extended, renumber};
@@ -25,12 +25,16 @@ pub(super) fn unexplained(
 
     let gap = first.gap;
     let indices = hearing.check.operations_on(key);
-    let mut rest = Rest { hearing, key, indices, steps_back: 0, undecided: 0, is_cut_short: false };
+    let mut rest = Rest { hearing, key, indices, steps_back: 0, undecided: 0, is_cut_short: false, kept: None };
     if let Some(example) = rest.before(None, gap.from).or_else(|| rest.after(gap.until)) {
         return Ok(example);
     }
 
-    let mut acquittal = first;
+    // A gap elsewhere on the key must not hide a counterexample that stays in the report.
+    let mut acquittal = match rest.kept {
+        Some(kept) if first.kept.is_none() => kept,
+        _ => first,
+    };
     if rest.is_cut_short && !acquittal.is_undecided() {
         acquittal.cause.detail += "; the search for other violations of the key reached its limit";
     }
@@ -44,6 +48,8 @@ struct Rest<'r, 'h> {
     steps_back: usize,
     undecided: usize,
     is_cut_short: bool,
+    /// The first acquittal that keeps its counterexample.
+    kept: Option<Acquittal>,
 }
 
 impl Rest<'_, '_> {
@@ -59,7 +65,7 @@ impl Rest<'_, '_> {
             }
             match self.violation_in(Period { since, until: Some(until) })? {
                 Ok(example) => return Some(example),
-                Err(earlier) if earlier.gap.from < until => until = earlier.gap.from,
+                Err(earlier) if earlier.from < until => until = earlier.from,
                 Err(_) => break,
             }
             self.steps_back += 1;
@@ -80,7 +86,7 @@ impl Rest<'_, '_> {
 
             let gap = match self.violation_in(Period { since: Some(since), until: None }) {
                 Some(Ok(example)) => return Some(example),
-                Some(Err(acquittal)) => acquittal.gap,
+                Some(Err(gap)) => gap,
                 None => {
                     since = pause?;
                     continue;
@@ -95,8 +101,8 @@ impl Rest<'_, '_> {
         None
     }
 
-    /// What the excuses say about the key with only the results within a period; `None` if that shows no violation.
-    fn violation_in(&mut self, period: Period) -> Option<Result<Counterexample, Acquittal>> {
+    /// A violation among the results within a period, or the gap that explains it; `None` if they show no violation.
+    fn violation_in(&mut self, period: Period) -> Option<Result<Counterexample, Gap>> {
         if self.undecided == MAX_UNDECIDED {
             return None;
         }
@@ -116,12 +122,18 @@ impl Rest<'_, '_> {
         // The excuses see the whole history, in which an operation across an end of the period has its own end.
         let mut example = found.swap_remove(0);
         renumber(&mut example, &history, self.indices);
-        let answer = self.hearing.ask_all(example, period);
-        if answer.as_ref().is_err_and(Acquittal::is_undecided) {
+        Some(self.hearing.ask_all(example, period).map_err(|acquittal| self.note(acquittal)))
+    }
+
+    fn note(&mut self, acquittal: Acquittal) -> Gap {
+        let gap = acquittal.gap;
+        if acquittal.is_undecided() {
             self.undecided += 1;
             self.is_cut_short = true;
+        } else if acquittal.kept.is_some() {
+            self.kept.get_or_insert(acquittal);
         }
-        Some(answer)
+        gap
     }
 
     fn times(&self) -> impl Iterator<Item = (i64, i64)> {

@@ -150,9 +150,9 @@ impl Consistency {
         let delay = i64::try_from(self.delay.as_nanos()).unwrap_or(OPEN);
         let complete_from = ends.first().map_or_else(wall_time, |first| first.saturating_add(delay.saturating_mul(2)));
         let since = ends.len().checked_sub(MAX_RESUMED_SPANS).map(|at| ends[at]);
-        let reason = "the live check has not read the older spans of the store".into();
+        let reason = "the live check has not read the older spans of the store";
         self.unread =
-            since.max((!tail.is_whole).then_some(complete_from)).map(|until| Loss { from: i64::MIN, until, reason });
+            since.max((!tail.is_whole).then_some(complete_from)).map(|until| Loss::new(i64::MIN, until, reason));
         self.judged_before = judged_until;
 
         let extracted = self.extract(&tail.spans, Period { since, until: None }, self.began);
@@ -298,7 +298,7 @@ impl Consistency {
             [&journal.losses[..], &self.sequences.losses(), &self.numbers.losses(), self.unread.as_slice()].concat();
         losses.extend(journal.loss_at_start(&self.early_activity));
         if !self.sees_whole_keys {
-            losses.push(Loss { from: i64::MIN, until: OPEN, reason: Undecided::SeveralInstances.to_string().into() });
+            losses.push(Loss::new(i64::MIN, OPEN, Undecided::SeveralInstances.to_string()));
         }
         losses
     }
@@ -411,11 +411,7 @@ impl Consistency {
         let may_be_cut_off = check.may_be_cut_off(now);
         // It has only this run's spans, so it can't decide the keys that continue from an earlier run.
         let has_resumed = self.has_resumed_keys;
-        let earlier = has_resumed.then(|| Loss {
-            from: i64::MIN,
-            until: self.began_at,
-            reason: "the run continues an earlier one".into(),
-        });
+        let earlier = has_resumed.then(|| Loss::new(i64::MIN, self.began_at, "the run continues an earlier one"));
         let losses = [self.losses(), Vec::from_iter(earlier)].concat();
 
         match check.run(&self.options, &losses, self.follows_promises, self.shows_values) {

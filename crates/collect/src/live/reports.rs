@@ -8,7 +8,6 @@ use causet_checkers::online::Reporter;
 use causet_checkers::verdict::Verdict;
 use causet_pipeline::{CheckOptions, CheckRequest, Context, Data, OperationOrder};
 use causet_report::outcome::{Answer, CheckResult, Circumstances, InputAccount, Report, Unknown};
-use causet_traces::extract::CommandNumbers;
 
 /// The kind of cause for a key that is valid so far, but no pass. Its check goes on.
 const UNKNOWN_VALUE: &str = "unknown-value";
@@ -23,13 +22,17 @@ pub(super) fn without_counterexample(message: &str) -> &str {
     message.split_once(BEFORE_COUNTEREXAMPLE).map_or(message, |(cause, _)| cause)
 }
 
-impl Reports {
-    /// Judges the only history of `data`.
-    fn judge(&self, data: &Data) -> Result<Report, String> {
-        let history = &data.histories[0].1;
+impl Reporter for Reports {
+    type Report = Report;
+
+    fn check(&self, key: &Value, history: History) -> Result<Report, String> {
         let is_withheld = !self.0.lenient && history.functions().find(UNKNOWN_WRITE).is_some();
+        let mut data = Data::default();
+        data.inputs.push(InputAccount { path: path(key), ..InputAccount::default() });
+        data.histories.push((0, history));
+
         // What was received is judged even if the collector is to stop.
-        let mut report = CheckRequest::from(self.0.clone()).judge(data, &Context::default());
+        let mut report = CheckRequest::from(self.0.clone()).judge(&data, &Context::default());
         for result in report.results.iter_mut().filter(|result| is_withheld && result.answer == Answer::Holds) {
             result.answer = Answer::Unknown;
             result.cause =
@@ -38,46 +41,8 @@ impl Reports {
 
         match report.errors.first() {
             Some(error) => Err(error.message.clone()),
-            None => Ok(with_spans(Report { inputs: Vec::new(), ..report }, history)),
+            None => Ok(with_spans(Report { inputs: Vec::new(), ..report }, &data.histories[0].1)),
         }
-    }
-
-    /// Adds what is wrong if the silent clients were dead to the causes that blame them. Among the counterexamples of a live
-    /// result, it would be announced as a violation.
-    fn show_despite_silence(&self, data: &mut Data, report: &mut Report) {
-        if report.results.iter().all(|result| result.answer != Answer::Unknown) {
-            return;
-        }
-
-        let history = &mut data.histories[0].1;
-        let mut recording = history.recording().clone();
-        let silences: Vec<_> = recording.losses.extract_if(.., |loss| CommandNumbers::is_silence(loss)).collect();
-        *history = std::mem::take(history).recorded(recording);
-
-        for result in report.results.iter_mut().filter(|result| result.answer == Answer::Unknown) {
-            if let Some(cause) = &mut result.cause
-                && silences.iter().any(|loss| cause.detail.contains(&*loss.reason))
-                && let Ok(if_dead) = self.judge(data)
-                && let Some(same) = if_dead.results.iter().find(|other| other.property == result.property)
-                && let Some(example) = same.counterexamples.first().filter(|_| same.answer == Answer::Violated)
-            {
-                cause.detail = format!("{}{BEFORE_COUNTEREXAMPLE}{}", cause.detail, example.conclusion().text);
-            }
-        }
-    }
-}
-
-impl Reporter for Reports {
-    type Report = Report;
-
-    fn check(&self, key: &Value, history: History) -> Result<Report, String> {
-        let mut data = Data::default();
-        data.inputs.push(InputAccount { path: path(key), ..InputAccount::default() });
-        data.histories.push((0, history));
-
-        let mut report = self.judge(&data)?;
-        self.show_despite_silence(&mut data, &mut report);
-        Ok(report)
     }
 
     fn report(&self, key: &Value, model: &'static str, history: &History, verdict: &Verdict) -> Report {
@@ -90,10 +55,15 @@ impl Reporter for Reports {
     }
 
     fn undecided(&self, report: &Report) -> Option<String> {
-        let unknown = report.results.iter().filter(|result| result.answer == Answer::Unknown);
-        let mut causes = unknown.map(|result| result.cause.as_ref());
-        let cause = causes.find(|cause| cause.is_none_or(|cause| cause.kind != UNKNOWN_VALUE))?;
-        Some(format!("no verdict on a key: {}", cause.map_or("unknown", |cause| &cause.detail)))
+        let mut unknown = report.results.iter().filter(|result| result.answer == Answer::Unknown);
+        let result = unknown.find(|result| result.cause.as_ref().is_none_or(|cause| cause.kind != UNKNOWN_VALUE))?;
+
+        let cause = result.cause.as_ref().map_or("unknown", |cause| &cause.detail);
+        let mut message = format!("no verdict on a key: {cause}");
+        if let Some(example) = result.counterexamples.first().filter(|example| !example.suspects_skew()) {
+            message = format!("{message}{BEFORE_COUNTEREXAMPLE}{}", example.conclusion().text);
+        }
+        Some(message)
     }
 
     fn suspects_skew(&self, report: &Report) -> bool {

@@ -6,7 +6,7 @@ use super::merge::{SingleClients, runs_backwards};
 use super::promises::{levels_of, with_promises_of};
 use super::redact::redacted;
 use super::request::{CheckOptions, CheckRequest, Source, known_as};
-use super::results::{STRONGEST, add_hidden_anomalies, explain, has_nothing_for, judge};
+use super::results::{STRONGEST, add_hidden_anomalies, explain, has_nothing_for, judge, show_despite_silence};
 use super::suggest::renamed;
 use super::unread::{deny_untested, obstacle};
 use super::why::{Checked, Surroundings};
@@ -378,6 +378,10 @@ impl CheckOptions {
         let checked = Checked { history, carrier: source.spans, how, first_result };
         let prepared = prepared.and_then(Result::ok).filter(|_| cause.is_none());
         self.explain(session, (&checked, prepared.as_ref()), source, context, report);
+        if cause.is_none() && session.is_none() {
+            let about = self.circumstances(source);
+            show_despite_silence(&mut report.results[first_result..], history, (&query, &order), &about, source);
+        }
     }
 
     /// Puts results in the order of the properties. Those of other levels belong to `strongest`.

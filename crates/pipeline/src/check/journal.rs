@@ -45,15 +45,17 @@ impl Journal {
         let from = began.saturating_sub(self.delay.saturating_mul(10));
         let is_running = activity.values().any(|process| process.first < began);
         let until = began.min(all_heard_from(activity));
-        (is_running && from <= until).then(|| Loss { from, until, reason: "the collector had not started yet".into() })
+        (is_running && from <= until).then(|| Loss::new(from, until, "the collector had not started yet"))
     }
 
     /// All losses of a store whose spans start at `earliest`.
     pub(super) fn losses(&self, activity: &BTreeMap<String, Activity>, earliest: i64) -> Vec<Loss> {
-        let deleted = self.first_span.filter(|first| *first < earliest).map(|_| Loss {
-            from: i64::MIN,
-            until: earliest.saturating_add(self.delay.saturating_mul(2)).min(all_heard_from(activity)),
-            reason: "the older files of the store are missing".into(),
+        let deleted = self.first_span.filter(|first| *first < earliest).map(|_| {
+            Loss::new(
+                i64::MIN,
+                earliest.saturating_add(self.delay.saturating_mul(2)).min(all_heard_from(activity)),
+                "the older files of the store are missing",
+            )
         });
         self.losses.iter().cloned().chain(deleted.or_else(|| self.loss_at_start(activity))).collect()
     }
@@ -65,7 +67,7 @@ impl Journal {
         let settled = end.saturating_sub(self.delay);
         let is_alone = activity.len() == 1 && first_silent != Some(i64::MIN);
         let from = if is_alone { OPEN } else { settled.max(first_silent.unwrap_or(OPEN)) };
-        Loss { from, until: OPEN, reason: "the latest spans may not have arrived yet (`--until` excludes them)".into() }
+        Loss::new(from, OPEN, "the latest spans may not have arrived yet (`--until` excludes them)")
     }
 }
 
@@ -100,9 +102,6 @@ mod stored_losses {
 
     pub(super) fn deserialize<'de, D: serde::Deserializer<'de>>(from: D) -> Result<Vec<Loss>, D::Error> {
         let stored = Vec::<Stored>::deserialize(from)?;
-        Ok(stored
-            .into_iter()
-            .map(|Stored { from, until, reason }| Loss { from, until, reason: reason.into() })
-            .collect())
+        Ok(stored.into_iter().map(|Stored { from, until, reason }| Loss::new(from, until, reason)).collect())
     }
 }

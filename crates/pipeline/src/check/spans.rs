@@ -110,8 +110,6 @@ impl CheckOptions {
         let source = Source { spans: Some(spans), lost, start_is_known, ..source };
         let first = report.results.len();
         options.each_promise(&history, &source, context, report);
-        let results = &mut report.results[first..];
-        options.show_despite_silence(&history, &recording, &numbers.silences(), &source, context, results);
         let disputes = self.disputes(&extraction, recording, &source, context, &report.results[first..]);
         extraction.doubts.extend(disputes);
         // Of several extractions, one accounts for the input.
@@ -147,38 +145,6 @@ impl CheckOptions {
             );
         }
         report.add_caveats(source.input, RemarkKind::Warning, missing_commands(&numbers, &extraction, source.period));
-    }
-
-    /// Gives each result that is unknown because of a silent client the counterexamples that stand if that client was dead.
-    fn show_despite_silence(
-        &self,
-        history: &History,
-        recording: &Recording,
-        silences: &[Loss],
-        source: &Source<'_>,
-        context: &Context,
-        results: &mut [CheckResult],
-    ) {
-        let blames_silence = |result: &&mut CheckResult| {
-            let cause = result.cause.as_ref().filter(|_| result.answer == Answer::Unknown && result.levels.is_empty());
-            cause.is_some_and(|cause| silences.iter().any(|loss| cause.detail.contains(&*loss.reason)))
-        };
-        let blamed: Vec<&mut CheckResult> = results.iter_mut().filter(blames_silence).collect();
-        if blamed.is_empty() {
-            return;
-        }
-
-        let mut recording = recording.clone();
-        recording.losses.retain(|loss| !silences.contains(loss));
-        let mut if_dead = Report::default();
-        self.each_promise(&history.clone().recorded(recording), source, context, &mut if_dead);
-
-        for result in blamed {
-            let same = if_dead.results.iter().find(|other| other.property == result.property);
-            if let Some(violated) = same.filter(|other| other.answer == Answer::Violated) {
-                result.counterexamples.clone_from(&violated.counterexamples);
-            }
-        }
     }
 
     /// Names the keys of the last result that hold only with retries, and lets them pass only with `lenient`.

@@ -1,6 +1,6 @@
 //! What is new while traces arrive, in lines: `causet collect` prints them.
 
-use crate::outcome::{CheckResult, Report, SpanRef};
+use crate::outcome::{Answer, CheckResult, Report, SpanRef};
 use crate::{ndjson, onsets, tame};
 
 /// A line for each error, violation, correction, summary of violations, finding and suspect.
@@ -37,7 +37,7 @@ pub fn news_as_json(report: &Report) -> String {
 }
 
 fn result(result: &CheckResult) -> String {
-    let Some(example) = result.counterexamples.first().filter(|_| !result.suspects_skew()) else {
+    let Some(example) = result.counterexamples.first().filter(|_| result.answer == Answer::Violated) else {
         return format!("corrected  {}, {}: late spans explain the violation", result.property, result.input);
     };
     format!("violated   {}: {}", result.property, example.conclusion().text)

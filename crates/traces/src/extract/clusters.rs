@@ -5,11 +5,12 @@
 
 use super::commands::{ClientCall, Names, server_name};
 use crate::store::{Any, SpanStore};
-use std::collections::{BTreeMap, BTreeSet};
+use causet_checkers::order::NameGroups;
+use std::collections::BTreeSet;
 
-/// By address: another address of the same cluster, or itself if it is the name.
+/// The addresses of each cluster.
 #[derive(Default)]
-pub(super) struct ClusterNames(BTreeMap<String, String>);
+pub(super) struct ClusterNames(NameGroups);
 
 impl ClusterNames {
     /// Replaces the server of each call to a cluster by the name of that cluster.
@@ -27,25 +28,17 @@ impl ClusterNames {
         }
 
         for call in calls.iter_mut().filter(|call| nodes_of(call).is_some()) {
-            call.server = names.intern(self.name(&call.server));
+            call.server = names.intern(self.0.of(&call.server));
         }
     }
 
     /// A name that is in use stays, since a stream can't rename its earlier calls.
     fn join(&mut self, server: &str, mut addresses: Vec<String>) {
         addresses.insert(0, server.to_owned());
-        let known = addresses.iter().find(|address| self.0.contains_key(*address));
-        let name = known.map_or(server, |address| self.name(address)).to_owned();
+        let known = addresses.iter().find(|address| self.0.contains(address)).map_or(server, String::as_str);
 
         for address in &addresses {
-            self.0.insert(self.name(address).to_owned(), name.clone());
+            self.0.join(known, address);
         }
-    }
-
-    fn name<'a>(&'a self, mut address: &'a str) -> &'a str {
-        while let Some(other) = self.0.get(address).filter(|other| *other != address) {
-            address = other;
-        }
-        address
     }
 }

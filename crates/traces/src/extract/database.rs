@@ -367,7 +367,7 @@ impl<'a> Keyspace<'a> {
 
         let Range { start: from, end: until } = self.period(call);
         let is_bounded = self.reader.has_model && out.is_cache;
-        let period = is_bounded.then(|| Loss { from, until, reason: reason.as_str().into() });
+        let period = is_bounded.then(|| Loss::new(from, until, reason.as_str()));
         out.doubts.push(Doubt {
             reaches_any_key: reach.any_key && !is_listed,
             database: database.map(str::to_owned),

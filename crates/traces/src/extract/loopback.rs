@@ -8,7 +8,7 @@ use super::commands::ClientCall;
 use super::redis::Effect;
 use crate::store::Any;
 use causet_checkers::history::{Loss, OPEN, Status, Value};
-use causet_checkers::order::Sort;
+use causet_checkers::order::{NameGroups, Sort};
 use std::collections::{BTreeMap, BTreeSet};
 use std::hash::{BuildHasher, BuildHasherDefault, DefaultHasher, Hash};
 use std::net::IpAddr;
@@ -119,7 +119,7 @@ impl LocalServers {
     pub(super) fn groups(&self) -> Option<HostGroups> {
         self.hosts.iter().nth(1)?;
 
-        let mut groups = HostGroups::default();
+        let mut groups = NameGroups::default();
         let evidence = self.values.values().filter(|value| !self.computed_keys.contains(&value.key));
         for Whereabouts { writes, reads, .. } in evidence {
             let [(writer, written)] = &writes[..] else { continue };
@@ -131,25 +131,22 @@ impl LocalServers {
 
         let first = self.hosts.first()?;
         let other = self.hosts.iter().find(|host| groups.of(host) != groups.of(first))?;
-        groups.reason = format!(
+        let reason = format!(
             "hosts such as {first} and {other} use a local address, so each may lack the writes of the other \
              (the rule set `database-replicated` says that they share a server)"
-        )
-        .into();
-        Some(groups)
+        );
+        Some(HostGroups { groups, reason: reason.into() })
     }
 
     /// A stream does not remember which hosts have used a key, so its loss covers all keys until the hosts are known to share them.
     pub(super) fn loss(&self) -> Option<Loss> {
-        self.groups().map(|groups| Loss { from: i64::MIN, until: OPEN, reason: groups.reason })
+        self.groups().map(|groups| Loss::new(i64::MIN, OPEN, groups.reason))
     }
 }
 
 /// The hosts that are known to share their data.
-#[derive(Default)]
 pub(super) struct HostGroups {
-    /// Another place of the same group, with a smaller name.
-    joined: BTreeMap<String, String>,
+    groups: NameGroups,
     reason: Arc<str>,
 }
 
@@ -160,20 +157,6 @@ pub(super) struct LocalUse<'a> {
 }
 
 impl HostGroups {
-    fn of<'a>(&'a self, mut place: &'a str) -> &'a str {
-        while let Some(other) = self.joined.get(place) {
-            place = other;
-        }
-        place
-    }
-
-    fn join(&mut self, one: &str, other: &str) {
-        let (one, other) = (self.of(one), self.of(other));
-        if one != other {
-            self.joined.insert(one.max(other).to_owned(), one.min(other).to_owned());
-        }
-    }
-
     /// The periods in which a key passes from one group to another.
     pub(super) fn handovers(&self, mut uses: Vec<LocalUse<'_>>) -> Vec<Loss> {
         uses.order_by_number(|used| used.period.start);
@@ -182,9 +165,9 @@ impl HostGroups {
         let mut latest_end = i64::MIN;
         for [before, after] in uses.array_windows() {
             latest_end = latest_end.max(before.period.end);
-            if self.of(before.host) != self.of(after.host) {
+            if self.groups.of(before.host) != self.groups.of(after.host) {
                 let from = after.period.start.saturating_sub(1);
-                Loss { from, until: latest_end.max(from), reason: Arc::clone(&self.reason) }.append_to(&mut losses);
+                Loss::new(from, latest_end.max(from), Arc::clone(&self.reason)).append_to(&mut losses);
             }
         }
         losses

@@ -38,12 +38,11 @@ impl Extraction {
             // The spans of a cache's client have no children.
             let may_be_operation =
                 follows_operations.get(&(orphan.service(), orphan.name())).copied().unwrap_or(!self.is_cache);
-            let loss = Loss {
-                from: nanos(orphan.start()).saturating_sub(longest),
-                until: nanos(orphan.end().max(orphan.start())).saturating_add(longest),
-                reason: format!("span {:016x}, the parent of span {:016x}, is missing", orphan.parent(), orphan.id())
-                    .into(),
-            };
+            let loss = Loss::new(
+                nanos(orphan.start()).saturating_sub(longest),
+                nanos(orphan.end().max(orphan.start())).saturating_add(longest),
+                format!("span {:016x}, the parent of span {:016x}, is missing", orphan.parent(), orphan.id()),
+            );
             if (may_be_operation || is_operation(orphan.index())) && self.scope.period.is_affected_by(&loss) {
                 missing.push(MissingParent { loss, may_be_operation });
             }

@@ -24,8 +24,6 @@ const MAX_UNEXPORTED_NANOS: i64 = 35_000_000_000;
 const MAX_RUNS: usize = 256;
 /// Beyond so many processes, a stream forgets the one whose losses end first.
 const MAX_SENDERS: usize = 4096;
-/// Ends the reason of a loss that is only presumed.
-const SILENCE_ADVICE: &str = "(model option `silence`)";
 
 pub(super) struct NumberKeys {
     number: Option<Sym>,
@@ -132,23 +130,15 @@ impl CommandNumbers {
     }
 
     /// The losses that are only presumed: a process that recorded no end may have gone on, with an exporter that is cut off.
-    pub fn silences(&self) -> Vec<Loss> {
+    fn silences(&self) -> impl Iterator<Item = Loss> {
         let silent = self.senders.values().filter(|sender| !sender.has_ended() && self.silence > 0);
-        let loss = |sender: &Sender| {
+        silent.map(|sender| {
             let (name, seconds) = (&sender.name, self.silence / 1_000_000_000);
-            Loss {
-                from: sender.last_seen.saturating_add(1),
-                until: sender.latest_end(self.silence),
-                reason: format!("{name} recorded no end, so it may have written for {seconds} s more {SILENCE_ADVICE}")
-                    .into(),
-            }
-        };
-        silent.map(loss).collect()
-    }
-
-    /// Whether a loss is one of the [`Self::silences`].
-    pub fn is_silence(loss: &Loss) -> bool {
-        loss.reason.ends_with(SILENCE_ADVICE)
+            let reason =
+                format!("{name} recorded no end, so it may have written for {seconds} s more (model option `silence`)");
+            let loss = Loss::new(sender.last_seen.saturating_add(1), sender.latest_end(self.silence), reason);
+            Loss { is_silence: true, ..loss }
+        })
     }
 
     /// How many commands that had ended by a time are certainly missing, after the first span of their process.
@@ -236,7 +226,6 @@ impl Sender {
             latest_start: i64::MIN,
         });
         let gaps = before.into_iter().chain(self.gaps());
-        gaps.map(|gap| Loss { from: gap.latest_start, until: self.end_of(gap.next - 1), reason: reason.clone() })
-            .collect()
+        gaps.map(|gap| Loss::new(gap.latest_start, self.end_of(gap.next - 1), Arc::clone(&reason))).collect()
     }
 }

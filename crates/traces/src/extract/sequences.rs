@@ -200,10 +200,8 @@ impl Sequences {
         for (lane, recorded) in &self.lanes {
             if recorded.runs.len() > 1 && self.runs_operations(lane, recorded) {
                 let reason = gap_in(lane);
-                losses.extend(recorded.runs.array_windows().map(|[before, after]| Loss {
-                    from: before.until,
-                    until: before.until.max(after.from.saturating_sub(1)),
-                    reason: Arc::clone(&reason),
+                losses.extend(recorded.runs.array_windows().map(|[before, after]| {
+                    Loss::new(before.until, before.until.max(after.from.saturating_sub(1)), Arc::clone(&reason))
                 }));
             }
         }
@@ -249,10 +247,10 @@ impl Sequences {
     fn loss_behind(&self, reference: &Reference, holes: &Holes<'_>) -> Option<Loss> {
         let Reference { lane, time, cause } = reference;
         let until = time.saturating_add(self.longest_operation);
-        let in_hole = |hole: &Hole<'_>| Loss { from: hole.from, until, reason: Arc::clone(&hole.reason) };
+        let in_hole = |hole: &Hole<'_>| Loss::new(hole.from, until, Arc::clone(&hole.reason));
         let of_some_sender = |from: i64| {
-            let reason = format!("{} received a message whose send is missing", lane.process()).into();
-            Loss { from, until, reason }
+            let reason = format!("{} received a message whose send is missing", lane.process());
+            Loss::new(from, until, reason)
         };
 
         match cause {
