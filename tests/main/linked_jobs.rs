@@ -54,9 +54,13 @@ struct Verdicts {
 }
 
 fn verdicts(desk: &Desk, spans: &[Sketch], in_partitions: bool) -> Verdicts {
+    verdicts_of(&EXPECTATIONS, desk, spans, in_partitions)
+}
+
+fn verdicts_of(expectations: &[&str], desk: &Desk, spans: &[Sketch], in_partitions: bool) -> Verdicts {
     desk.record(spans);
     let text = "[traces]\ninputs = 'spans.jsonl'\n".to_owned()
-        + &*EXPECTATIONS.map(|that| format!("[[expect]]\nthat = '{that}'\n")).concat();
+        + &*expectations.iter().map(|that| format!("[[expect]]\nthat = '{that}'\n")).collect::<Vec<_>>().concat();
     let plan = Plan::new(causet::config::parse(&desk.join("causet.toml"), text).unwrap()).unwrap();
 
     let tiny = Scale { partition_spans: 8, ..crate::partitions::TINY };
@@ -135,6 +139,92 @@ fn splitting_traces_at_their_queues_changes_no_verdict_also_in_partitions() {
         seen.extend(found.answers.iter().map(|answer| *answer == Answer::Holds).enumerate());
     }
     assert_eq!(seen.len(), 2 * EXPECTATIONS.len(), "{seen:?}");
+}
+
+#[test]
+fn healthy_jobs_dilute_no_limit_on_requests() {
+    let limits = [
+        r#"latency.p50 < "100ms""#,
+        r#"latency.mean < "150ms""#,
+        r#"latency.p90 < "400ms""#,
+        "requests.error_rate < 20%",
+    ];
+    let desk = Desk::new();
+    let mut seen = BTreeSet::new();
+    for seed in 0..40 {
+        let random = &mut Random::new(seed);
+        let bad_in_ten = random.choose(&[0, 2, 6]);
+        let mut whole = workload(random);
+        for root in whole.iter_mut().filter(|span| span.name == "import" && random.index(10) < bad_in_ten) {
+            *root = Sketch { end: root.start + 500 * MS, ..root.clone() }.with("http.response.status_code", 500);
+        }
+        let linked = split(&whole, random);
+
+        let found = verdicts_of(&limits, &desk, &linked, false);
+        let expected = verdicts_of(&limits, &desk, &whole, false);
+        for (at, (found, expected)) in found.answers.iter().zip(&expected.answers).enumerate() {
+            assert!(*found != Answer::Holds || *expected == Answer::Holds, "seed {seed}: {}", limits[at]);
+            assert!(*found != Answer::Unknown || *expected != Answer::Holds, "seed {seed}: {}", limits[at]);
+            seen.extend((*found == Answer::Unknown).then_some(at));
+        }
+        if seed % 5 == 0 {
+            assert_eq!(verdicts_of(&limits, &desk, &linked, true), found, "seed {seed}");
+        }
+    }
+    assert_eq!(seen.len(), limits.len(), "{seen:?}");
+}
+
+/// How some other trace shows the offset of the worker's clock.
+#[derive(Clone, Copy, Debug)]
+enum Proof {
+    Job,
+    LinkedJob,
+    CallToWorker,
+    CallFromWorker,
+}
+
+impl Proof {
+    fn spans(self, id: u64) -> Vec<Sketch> {
+        let [root, publish] = request(id, 500 * SECOND);
+        let (caller, callee) = if matches!(self, Self::CallFromWorker) { ("worker", "api") } else { ("api", "worker") };
+        let call = Sketch::new(id, "ask", root.start, root.end).of(caller, CLIENT);
+        let served = Sketch::new(id + 1, "ask", call.start + MS, call.end - MS).of(callee, SERVER).below(&call);
+        let linked = job(id + 2, &publish, 10 * MS);
+
+        match self {
+            Self::Job => vec![root, Sketch { links: Vec::new(), ..linked.below(&publish) }, publish],
+            Self::LinkedJob => vec![root, publish, linked],
+            Self::CallToWorker | Self::CallFromWorker => vec![call.with("http.response.status_code", 200), served],
+        }
+    }
+}
+
+#[test]
+fn a_duration_allows_for_an_offset_that_any_other_trace_proves_also_in_partitions() {
+    let desk = Desk::new();
+    let limit = [r#"trace_duration.max("api", "import") < "2s""#];
+    for proof in [Proof::Job, Proof::LinkedJob, Proof::CallToWorker, Proof::CallFromWorker] {
+        // Messages can't show that a clock is ahead.
+        let offsets: &[i64] = if matches!(proof, Proof::Job | Proof::LinkedJob) { &[-8] } else { &[-8, 8] };
+        for (&offset, is_linked) in offsets.iter().flat_map(|offset| [(offset, false), (offset, true)]) {
+            for (wait, answer) in [(10 * MS, Answer::Holds), (8 * SECOND, Answer::Violated)] {
+                let [root, publish] = request(10, 20 * SECOND);
+                let linked = job(12, &publish, wait);
+                let job = if is_linked { linked } else { Sketch { links: Vec::new(), ..linked.below(&publish) } };
+                let ticks = (100..200).map(|id| Sketch::new(id, "tick", SECOND, SECOND + MS));
+
+                let mut spans = Vec::from_iter([root, publish, job].into_iter().chain(proof.spans(30)).chain(ticks));
+                for span in spans.iter_mut().filter(|span| span.service == "worker") {
+                    span.start = span.start.strict_add_signed(offset * 1_000_000_000);
+                    span.end = span.end.strict_add_signed(offset * 1_000_000_000);
+                }
+
+                let in_memory = verdicts_of(&limit, &desk, &spans, false);
+                assert_eq!(in_memory.answers, [answer], "{proof:?} {offset} {is_linked}: {in_memory:?}");
+                assert_eq!(verdicts_of(&limit, &desk, &spans, true), in_memory, "{proof:?} {offset} {is_linked}");
+            }
+        }
+    }
 }
 
 #[test]
@@ -297,6 +387,7 @@ fn calls_tell_a_constant_wait_from_a_clock_offset() {
     write("base.jsonl", 10 * MS, 0, true);
     write("head.jsonl", 12 * SECOND, 0, true);
     diff().exits(1).says("to 12.0 s").omits("clock offset");
+    desk.run("analyze head.jsonl").says("30 messages wait").omits("clock offset");
     write("head.jsonl", 10 * MS, 12 * SECOND, true);
     diff().exits(0).omits("the wait of");
 }

@@ -21,6 +21,7 @@ use crate::outcome::{Answer, Completeness, SpanRef};
 use crate::store::SpanStore;
 use crate::units::counted;
 use causet_report::compat::{Convert, detail_with_timeline};
+use causet_traces::causal::lags::OffsetEvidence;
 
 pub use crate::conditions::syntax::SyntaxError;
 
@@ -49,7 +50,16 @@ impl Expression {
     /// Whether its verdict rests on the jobs that continue a trace.
     #[doc(hidden)]
     pub fn follows_messages(&self) -> bool {
-        follows_messages(&self.0)
+        any_leaf(&self.0, |leaf| {
+            is_trace_duration(leaf)
+                || KeyedRule::parse(leaf).is_ok_and(|rule| rule.is_some_and(|rule| rule.follows_messages()))
+        })
+    }
+
+    /// Whether its evidence depends on [`Observed::clocks`].
+    #[doc(hidden)]
+    pub fn needs_clocks(&self) -> bool {
+        any_leaf(&self.0, is_trace_duration)
     }
 
     /// Whether the findings of a rule can change its verdict.
@@ -90,13 +100,17 @@ fn counts_findings(node: &Node, rule: &str, is_informational: bool) -> bool {
     }
 }
 
-fn follows_messages(node: &Node) -> bool {
+/// Whether a metric or a claim in an expression passes a test.
+fn any_leaf(node: &Node, test: fn(&Node) -> bool) -> bool {
     match &node.kind {
-        NodeKind::Or(parts) | NodeKind::And(parts) => parts.iter().any(follows_messages),
-        NodeKind::Not(inner) | NodeKind::Compare(_, inner, _) => follows_messages(inner),
-        _ if name_of(node).starts_with("trace_duration.") => true,
-        _ => KeyedRule::parse(node).is_ok_and(|rule| rule.is_some_and(|rule| rule.follows_messages())),
+        NodeKind::Or(parts) | NodeKind::And(parts) => parts.iter().any(|part| any_leaf(part, test)),
+        NodeKind::Not(inner) | NodeKind::Compare(_, inner, _) => any_leaf(inner, test),
+        _ => test(node),
     }
+}
+
+fn is_trace_duration(leaf: &Node) -> bool {
+    name_of(leaf).starts_with("trace_duration.")
 }
 
 /// Parses an expression and checks everything that does not depend on the data: names of metrics, and types.
@@ -139,7 +153,13 @@ pub fn judge(expectation: &Expression, subject: &Subject<'_>) -> Result<Judged, 
         is_private: &|_| false,
     };
     let Subject { store, graph, missing, .. } = *subject;
-    let traces = Observed { store, family: graph.family(), graph: &graph, missing, routes: &[] };
+    let mut offsets = OffsetEvidence::default();
+    if expectation.needs_clocks() {
+        offsets.add(store, graph.family());
+    }
+
+    let clocks = &offsets.corrections();
+    let traces = Observed { store, family: graph.family(), graph: &graph, missing, routes: &[], clocks };
     let Evaluation { answer, detail, exemplars, timeline, .. } =
         expectation.judged(&expectation.evidence(&traces)?, results)?;
     Ok(Judged { answer, detail: detail_with_timeline(&detail, &timeline), exemplars })
@@ -276,7 +296,7 @@ fn unless_uncertain(
 }
 
 fn threshold(measured: Measured, limit: &Limit, pass: Answer, about: (&Node, &Leaf)) -> Evaluation {
-    let Measured { value, range: (low, high), exemplars, of, if_mistaken } = measured;
+    let Measured { value, range: (low, high), exemplars, of, if_mistaken, without_jobs } = measured;
     let Limit { metric: ref name, unit, operator, number } = *limit;
     let Some(value) = value else { return unless_uncertain((empty(format!("{name}: {of}")), true), pass, about) };
     let over = if of.is_empty() { of } else { format!(" over {of}") };
@@ -292,14 +312,17 @@ fn threshold(measured: Measured, limit: &Limit, pass: Answer, about: (&Node, &Le
     // One missing span may be all that a trace lacks, so a failure must be certain too.
     let doubted = if name.starts_with("per_trace.") { judged.answer } else { pass };
     let judged = unless_uncertain((judged, is_certain((low, high))), doubted, about);
-    let Some(other) = if_mistaken.filter(|other| judged.answer == pass && !is_certain((low, other.max(high)))) else {
-        return judged;
-    };
-    let advice = "select the requests, as by the condition kind == \"server\"";
-    let doubt = match unit {
+
+    let polls = match unit {
         Unit::Nanos => "with the polls that did more than wait, which may be jobs",
         _ => "without the traces that serve no call or message, which may be polls",
     };
+    let jobs = "without the jobs that only continue another trace";
+    let mut doubts = if_mistaken.zip(Some(polls)).into_iter().chain(without_jobs.zip(Some(jobs)));
+    let doubt = doubts.find(|(other, _)| judged.answer == pass && !is_certain((low, other.max(high))));
+    let Some((other, doubt)) = doubt else { return judged };
+
+    let advice = "select the requests, as by the condition kind == \"server\"";
     let detail = format!("{}; {} {doubt}; {advice}", judged.detail, unit.show(other));
     Evaluation { answer: Answer::Unknown, detail, ..judged }
 }

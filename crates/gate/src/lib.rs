@@ -15,6 +15,7 @@ mod claims;
 pub mod complete;
 pub mod config;
 mod evidence;
+mod job_traces;
 pub mod judge;
 mod keyed;
 mod limit;

@@ -1,11 +1,12 @@
 //! The metrics in expectations: their limits, and which spans each is about.
 
 use super::claims::CLAIMS;
+use super::job_traces::JobTraces;
 use super::limit::{Limit, Unit};
 use super::per_trace::PerTrace;
 use super::subject::{Observed, arguments, selection};
 use super::tally::{Count, Examples, Numbers, Rate};
-use super::trace_duration::{trace_durations, without_jobs};
+use super::trace_duration::trace_durations;
 use super::{attributes, requests};
 use crate::calls::{Family, Sampling};
 use crate::conditions::syntax::{Node, NodeKind, Operator, SyntaxError};
@@ -153,18 +154,21 @@ fn calls(
     unseen += subject.count_open(spans.iter().map(|&span| store.span(span)).filter(|span| !span.is_timed()));
     spans.retain(|&span| store.span(span).is_timed());
     let timed = spans.iter().map(|&span| store.span(span));
+    let jobs = if whole { JobTraces::among(store, family, timed.clone()) } else { JobTraces::default() };
     let durations =
         timed.map(|span| (if whole { family.request_duration(span) } else { span.duration() }, span.index()));
     let polls = if whole { family.busy_polls(store) } else { Vec::new() };
-    Seen::Numbers(numbers(limit, store, durations.collect(), polls, unseen))
+    Seen::Numbers(numbers(limit, store, durations.collect(), &jobs, polls, unseen))
 }
 
 /// For `trace_duration.…` of the traces whose root span meets a condition, or of all but idle polls.
 fn whole_traces(limit: &Limit, condition: Option<&Condition>, subject: &Observed<'_>) -> Numbers {
     let (store, family) = (subject.store, subject.family);
-    let (durations, polls) = (trace_durations(store, family), family.idle_polls(store));
+    let (durations, polls) = (trace_durations(store, family, subject.clocks), family.idle_polls(store));
     let is_chosen = |root: &StoredSpan<'_>| condition.map_or(!polls[root.trace()], |of| of.meets(store, *root));
-    let roots = without_jobs(family, family.requests(store).filter(is_chosen).collect());
+    let mut roots: Vec<_> = family.requests(store).filter(is_chosen).collect();
+    let jobs = JobTraces::among(store, family, roots.iter().copied());
+    roots.retain(|root| !jobs.contain(*root));
 
     let is_open = |root: &StoredSpan<'_>| durations[root.trace()].is_open;
     let unseen = subject.unseen(condition.unwrap_or(&Condition::All(Vec::new())))
@@ -172,7 +176,7 @@ fn whole_traces(limit: &Limit, condition: Option<&Condition>, subject: &Observed
 
     let duration = |root: &StoredSpan<'_>| Some((durations[root.trace()].ns()?, root.index()));
     let polls = if condition.is_none() { family.busy_polls(store) } else { Vec::new() };
-    numbers(limit, store, roots.iter().filter_map(duration).collect(), polls, unseen)
+    numbers(limit, store, roots.iter().filter_map(duration).collect(), &jobs, polls, unseen)
 }
 
 /// `durations` are nanoseconds with the position of their span. `polls` may be requests too.
@@ -180,6 +184,7 @@ fn numbers(
     limit: &Limit,
     store: &SpanStore,
     mut durations: Vec<(u64, usize)>,
+    jobs: &JobTraces,
     mut polls: Vec<(StoredSpan<'_>, u64)>,
     unseen: usize,
 ) -> Numbers {
@@ -190,9 +195,14 @@ fn numbers(
     let slowest = || durations.iter().map(|&(ns, span)| (ns as f64, span));
     // Only spans beyond the limit are examples.
     let examples = Examples::worst(store, slowest().filter(|(ns, _)| !limit.operator.holds(*ns, limit.number)));
+    let ascending = |is_job: bool| {
+        let spans = slowest().rev().map(|(ns, span)| (ns, store.span(span)));
+        spans.filter(|(_, span)| jobs.contain(*span) == is_job).map(|(ns, span)| (ns, sampling.weight(span))).collect()
+    };
     Numbers {
         count: Count { all: durations.len(), found: 0, unseen, examples },
-        ascending: slowest().rev().map(|(ns, span)| (ns, sampling.weight(store.span(span)))).collect(),
+        ascending: ascending(false),
+        jobs: ascending(true),
         sum: 0.0,
         slowest: Examples::worst(store, slowest().take(1)),
         polls: polls.into_iter().map(|(root, ns)| (ns as f64, sampling.weight(root))).collect(),

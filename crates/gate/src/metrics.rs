@@ -24,6 +24,8 @@ pub(super) struct Measured {
     pub of: String,
     /// The highest value if polls were taken for requests, or requests for polls.
     pub if_mistaken: Option<f64>,
+    /// The value without the traces that only continue another one, if there are any.
+    pub without_jobs: Option<f64>,
 }
 
 /// What is known beside the spans.
@@ -65,7 +67,7 @@ pub(super) fn measured(
             range: (counts.certain as f64, counts.possible as f64),
             exemplars: counts.examples.spans(),
             of: counted(counts.traces as u64, "trace"),
-            if_mistaken: None,
+            ..Measured::default()
         },
         Seen::Count(count) => share_or_count(name, count),
         Seen::Rate(rates) if name == "errors.rate" => {
@@ -94,7 +96,7 @@ fn share_or_count(name: &str, &Count { all, found, unseen, ref examples }: &Coun
         (false, _) => (Some(number), (number, number + unseen as f64)),
     };
     let what = if matches!(name, "calls.count" | "errors.count") { "call" } else { "span" };
-    Measured { value, range, exemplars: examples.spans(), of: counted(all as u64, what), if_mistaken: None }
+    Measured { value, range, exemplars: examples.spans(), of: counted(all as u64, what), ..Measured::default() }
 }
 
 /// `None` without any call.
@@ -104,26 +106,28 @@ fn rate(rate: &Rate, what: &str, facts: &Facts, is_of_all: bool) -> Option<Measu
         (rate.failed + rate.succeeded, rate.may_fail + unseen, rate.may_succeed + unseen);
     let highest = |known: f64| (rate.failed + may_fail) / (known + may_fail);
     let in_background = if facts.has_requests { rate.unserved } else { 0.0 };
+    let jobs = rate.failed_jobs + rate.succeeded_jobs;
     (rate.count.all > 0).then(|| Measured {
         value: Some(rate.failed / rate.all),
         range: (rate.failed / (known + may_succeed), highest(known)),
         exemplars: rate.count.examples.spans(),
         of: counted(rate.count.all as u64, what),
         if_mistaken: is_of_all.then(|| highest(known - in_background)),
+        without_jobs: (jobs > 0.0).then(|| (rate.failed - rate.failed_jobs) / (rate.all - jobs)),
     })
 }
 
 /// The statistic if all unseen spans had the lowest number, and the highest.
-fn range(name: &str, numbers: &Numbers, [lowest, highest]: [f64; 2], facts: &Facts) -> (f64, f64) {
-    let weight = (numbers.count.unseen > 0).then_some(numbers.count.unseen as f64 * facts.max_weight);
+fn range(name: &str, all: &[(f64, f64)], unseen: usize, [lowest, highest]: [f64; 2], facts: &Facts) -> (f64, f64) {
+    let weight = (unseen > 0).then_some(unseen as f64 * facts.max_weight);
     let [low, high] = [lowest, highest].map(|number| Vec::from_iter(weight.map(|weight| (number, weight))));
-    let all = &numbers.ascending[..];
     (statistic(name, &[&low[..], all].concat()), statistic(name, &[all, &high[..]].concat()))
 }
 
 fn latency(name: &str, numbers: &Numbers, facts: &Facts, is_of_all: bool) -> Measured {
     let what = if is_of_all || name.starts_with("trace_duration.") { "trace" } else { "call" };
-    let durations = &numbers.ascending;
+    let durations = &mut [&numbers.ascending[..], &numbers.jobs].concat();
+    durations.order_by(|a, b| a.0.total_cmp(&b.0));
     if durations.is_empty() {
         return no_data(format!("no {what} has a known duration"));
     }
@@ -134,10 +138,11 @@ fn latency(name: &str, numbers: &Numbers, facts: &Facts, is_of_all: bool) -> Mea
     exemplars.truncate(EXEMPLARS);
     Measured {
         value: Some(statistic(name, durations)),
-        range: range(name, numbers, [0.0, u64::MAX as f64], facts),
+        range: range(name, durations, numbers.count.unseen, [0.0, u64::MAX as f64], facts),
         exemplars,
         of: counted(numbers.count.all as u64, what),
         if_mistaken: is_of_all.then(|| highest_with(name, durations, numbers.polls.clone())),
+        without_jobs: (!numbers.jobs.is_empty()).then(|| statistic(name, &numbers.ascending)),
     }
 }
 
@@ -161,13 +166,13 @@ fn attribute(name: &str, key: &str, numbers: &Numbers, facts: &Facts) -> Measure
     let (value, range) = match name {
         _ if all == 0 => return no_data(format!("no selected span has a number in `{key}`")),
         "attribute.sum" => (numbers.sum, if unseen == 0 { (numbers.sum, numbers.sum) } else { any.into() }),
-        _ => (statistic(name, &numbers.ascending), range(name, numbers, any, facts)),
+        _ => (statistic(name, &numbers.ascending), range(name, &numbers.ascending, unseen, any, facts)),
     };
     let mut of = counted(all as u64, "span");
     if unreadable > 0 {
         of += &format!(" (without {unreadable} whose value is not a number)");
     }
-    Measured { value: Some(value), range, exemplars: numbers.count.examples.spans(), of, if_mistaken: None }
+    Measured { value: Some(value), range, exemplars: numbers.count.examples.spans(), of, ..Measured::default() }
 }
 
 fn findings(arguments: &[Node], all: &[Finding], lacks_spans: bool) -> Result<Measured, SyntaxError> {

@@ -1,5 +1,6 @@
 //! `requests.error_rate`: the share of the requests that failed. A request is one trace, and has the outcome of its root span.
 
+use super::job_traces::JobTraces;
 use super::subject::Observed;
 use super::tally::{Examples, Rate};
 use crate::calls::Sampling;
@@ -46,9 +47,9 @@ pub(super) fn gather(selection: Option<&Condition>, subject: &Observed<'_>, unde
     let (store, family) = (subject.store, subject.family);
     let (sampling, polls, serving) = (Sampling::new(store), family.idle_polls(store), family.serving_traces(store));
     let (mut rates, mut failures) = (<[Rate; 2]>::default(), Vec::new());
-    for Request { root, is_selected, has_failed } in
-        family.by_trace().iter().filter_map(|spans| request(spans, selection, subject))
-    {
+    let requests = || family.by_trace().iter().filter_map(|spans| request(spans, selection, subject));
+    let jobs = JobTraces::among(store, family, requests().map(|request| request.root));
+    for Request { root, is_selected, has_failed } in requests() {
         let (rate, weight) = (&mut rates[usize::from(polls[root.trace()])], sampling.weight(root));
         rate.has_any = true;
         if is_selected.is_some() {
@@ -59,10 +60,12 @@ pub(super) fn gather(selection: Option<&Condition>, subject: &Observed<'_>, unde
         match (is_selected, has_failed) {
             (Some(_), Some(true)) => {
                 rate.failed += weight;
+                rate.failed_jobs += if jobs.contain(root) { weight } else { 0.0 };
                 failures.push(root.index());
             }
             (Some(_), Some(false)) => {
                 rate.succeeded += weight;
+                rate.succeeded_jobs += if jobs.contain(root) { weight } else { 0.0 };
                 rate.unserved += if serving[root.trace()] { 0.0 } else { weight };
             }
             (None, Some(true)) => rate.may_fail += weight,

@@ -7,6 +7,7 @@ use crate::conditions::{Condition, Name, Names, condition};
 use crate::outcome::{Answer, SpanRef};
 use crate::store::{SpanStore, StoredSpan};
 use causet_report::compat::Finding;
+use causet_traces::causal::lags::ClockCorrections;
 use std::ops::Deref;
 
 /// The data that expectations are evaluated on.
@@ -35,6 +36,8 @@ pub struct Observed<'a> {
     pub missing: Option<&'a [usize]>,
     /// The routes that the user has listed.
     pub routes: &'a [String],
+    /// What all traces prove about clocks, also those of other partitions.
+    pub clocks: &'a ClockCorrections,
 }
 
 impl Observed<'_> {

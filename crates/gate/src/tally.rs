@@ -73,6 +73,9 @@ pub(super) struct Rate {
     pub may_succeed: f64,
     /// The successes in traces that serve no call or message.
     pub unserved: f64,
+    /// The failures and the successes in traces that only continue another one.
+    pub failed_jobs: f64,
+    pub succeeded_jobs: f64,
 }
 
 impl Rate {
@@ -85,6 +88,8 @@ impl Rate {
         self.may_fail += other.may_fail;
         self.may_succeed += other.may_succeed;
         self.unserved += other.unserved;
+        self.failed_jobs += other.failed_jobs;
+        self.succeeded_jobs += other.succeeded_jobs;
     }
 }
 
@@ -95,6 +100,8 @@ pub(super) struct Numbers {
     pub count: Count,
     /// Each with its weight.
     pub ascending: Vec<(f64, f64)>,
+    /// Further ones, of traces that only continue another one; ascending.
+    pub jobs: Vec<(f64, f64)>,
     /// Without weights.
     pub sum: f64,
     /// The slowest span, which is an example even if it keeps the limit.
@@ -110,7 +117,9 @@ impl Numbers {
         self.count.merge(other.count);
         self.sum += other.sum;
         self.slowest.merge(other.slowest);
-        for (ours, theirs) in [(&mut self.ascending, other.ascending), (&mut self.polls, other.polls)] {
+        for (ours, theirs) in
+            [(&mut self.ascending, other.ascending), (&mut self.jobs, other.jobs), (&mut self.polls, other.polls)]
+        {
             ours.extend(theirs);
             ours.order_by(|a, b| a.0.total_cmp(&b.0));
             if ours.len() > MAX_NUMBERS {

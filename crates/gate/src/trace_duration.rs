@@ -1,10 +1,9 @@
 //! How long traces take with their queues and jobs, including the jobs that run in linked traces.
 
 use crate::calls::{Call, Continuations, Family, Reply};
-use crate::causal::before::{ClockEvidence, SpanTimes};
-use crate::causal::lags::LagEvidence;
-use crate::store::{SpanStore, StoredSpan};
+use crate::store::SpanStore;
 use causet_checkers::order::Sort;
+use causet_traces::causal::lags::ClockCorrections;
 use causet_traces::store::ClockId;
 use foldhash::HashSet;
 use std::cmp::Reverse;
@@ -26,9 +25,9 @@ impl TraceDuration {
 }
 
 /// By trace. O(n log n).
-pub(super) fn trace_durations(store: &SpanStore, family: &Family) -> Vec<TraceDuration> {
+pub(super) fn trace_durations(store: &SpanStore, family: &Family, clocks: &ClockCorrections) -> Vec<TraceDuration> {
     let mut durations = vec![TraceDuration::default(); store.traces().len()];
-    let offsets = offsets_from_roots(store, family);
+    let offsets = offsets_from_roots(store, family, clocks);
     for span in store.iter() {
         let duration = &mut durations[span.trace()];
         duration.is_open |= !span.is_timed();
@@ -41,16 +40,13 @@ pub(super) fn trace_durations(store: &SpanStore, family: &Family) -> Vec<TraceDu
     }
 
     if let Some(jobs) = family.continuations(store) {
-        add_jobs(&LinkedJobs { store, family, jobs }, &offsets, &mut durations);
+        add_jobs(&LinkedJobs { store, family, jobs }, clocks, &offsets, &mut durations);
     }
     durations
 }
 
 /// By span: the least correction that its times provably need to be read by the clock of its root span.
-fn offsets_from_roots(store: &SpanStore, family: &Family) -> Vec<i64> {
-    let evidence = LagEvidence::of(Call::all(store, family), family, &SpanTimes::new(store, family));
-    let lags = evidence.lags(&ClockEvidence::default());
-
+fn offsets_from_roots(store: &SpanStore, family: &Family, clocks: &ClockCorrections) -> Vec<i64> {
     let mut offsets = vec![0_i64; store.len()];
     let mut next = Vec::new();
     for top in store.iter().filter(|span| family.parent(span.index()).is_none()) {
@@ -64,7 +60,7 @@ fn offsets_from_roots(store: &SpanStore, family: &Family) -> Vec<i64> {
                 } else if let Some(lead) = proven_lead(Call { caller, callee }, family) {
                     inherited.saturating_sub(lead)
                 } else {
-                    i64::try_from(lags.behind(family.clock(callee), family.clock(root))).unwrap_or(i64::MAX)
+                    clocks.of(family.clock(callee), family.clock(root))
                 };
                 next.push(callee);
             }
@@ -80,31 +76,28 @@ fn proven_lead(call: Call<'_>, family: &Family) -> Option<i64> {
     Some(bounds.least?.max(0).min(bounds.most))
 }
 
-fn add_jobs(linked: &LinkedJobs<'_>, offsets: &[i64], durations: &mut [TraceDuration]) {
+fn add_jobs(linked: &LinkedJobs<'_>, clocks: &ClockCorrections, offsets: &[i64], durations: &mut [TraceDuration]) {
     let LinkedJobs { store, family, jobs } = *linked;
     let spans = || store.iter().filter_map(|span| Some((jobs.job_of(span.index() as u32)?, span)));
 
     let open = spans().filter(|(_, span)| !span.is_timed()).map(|(job, _)| JobTime { job, ns: 0 });
     linked.pass_to_senders(open.collect(), |trace, _| durations[trace].is_open = true);
 
-    // Only links count as evidence, because one partition has all of them.
-    let evidence = LagEvidence::of(family.linked_messages(store), family, &SpanTimes::new(store, family));
-    let lags = evidence.lags(&ClockEvidence::default());
     let mut ends: BTreeMap<Option<ClockId>, Vec<JobTime>> = BTreeMap::new();
     for (job, span) in spans().filter(|(_, span)| span.start() > 0) {
         // A corrected time is one by the clock of its own root.
         let offset = offsets[span.index()];
         let root = family.roots()[span.trace()].filter(|_| offset != 0);
         let clock = family.clock(root.map_or(span, |root| store.span(root as usize)));
-        let lagging = Some(clock).filter(|clock| lags.is_behind(*clock));
+        let corrected = clocks.concern(clock).then_some(clock);
         let ns = span.end().max(span.start()).saturating_add_signed(offset);
-        ends.entry(lagging).or_default().push(JobTime { job, ns });
+        ends.entry(corrected).or_default().push(JobTime { job, ns });
     }
-    for (lagging, ends) in ends {
+    for (corrected, ends) in ends {
         linked.pass_to_senders(ends, |trace, end| {
             let root = family.roots()[trace].map(|root| family.clock(store.span(root as usize)));
-            let lag = lagging.zip(root).map_or(0, |(clock, root)| lags.behind(clock, root));
-            durations[trace].end = durations[trace].end.max(end.saturating_add(lag));
+            let correction = corrected.zip(root).map_or(0, |(clock, root)| clocks.of(clock, root));
+            durations[trace].end = durations[trace].end.max(end.saturating_add_signed(correction));
         });
     }
 
@@ -115,22 +108,6 @@ fn add_jobs(linked: &LinkedJobs<'_>, offsets: &[i64], durations: &mut [TraceDura
         let duration = &mut durations[trace];
         duration.end = duration.end.max(duration.start.unwrap_or(0).saturating_add(length));
     });
-}
-
-/// The roots without those whose trace only continues another of them. As further, short traces, they would lower a percentile.
-pub(super) fn without_jobs<'a>(family: &Family, mut roots: Vec<StoredSpan<'a>>) -> Vec<StoredSpan<'a>> {
-    let Some(jobs) = roots.first().and_then(|root| family.continuations(root.store())) else { return roots };
-
-    // Causes come first. Of traces that link to each other in a circle, the first one stays.
-    roots.order_by_key(|root| (jobs.job_of(root.index() as u32).is_some(), root.start(), root.trace_id()));
-    let mut seen = HashSet::default();
-    roots.retain(|root| {
-        let spans = family.by_trace().of(root.trace() as u32);
-        let is_counted = spans.iter().all(|span| jobs.job_of(*span).is_some_and(|job| seen.contains(&job)));
-        jobs.following(spans, &mut seen).for_each(drop);
-        !is_counted
-    });
-    roots
 }
 
 struct LinkedJobs<'a> {

@@ -2,7 +2,7 @@
 
 use super::packed::{KeySightings, PackedSightings, Sighting, SpanKey};
 use super::rule::{Demand, KeyedRule};
-use crate::calls::{Call, Family, JobOrigins};
+use crate::calls::{Family, JobOrigins};
 use crate::causal::before::{ClockEvidence, Moment, SpanTimes};
 use crate::causal::lags::LagEvidence;
 use crate::conditions::syntax::{Node, NodeKind, SyntaxError};
@@ -74,8 +74,7 @@ impl Sightings {
         found.has_columns = reader.has_columns;
         found.clocks = reader.times.evidence();
         if matches!(rule.demand, Demand::LeadsTo { .. }) {
-            let calls = Call::all(store, family).chain(family.linked_messages(store));
-            found.lags = LagEvidence::of(calls, family, &reader.times);
+            found.lags = LagEvidence::of(store, family, &reader.times);
         }
         found.first_ns = store.iter().map(StoredSpan::start).filter(|start| *start > 0).min();
         found.last = store

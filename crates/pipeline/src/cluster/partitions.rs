@@ -1,4 +1,4 @@
-//! Spans that do not fit into memory, in partitions by trace, for work that needs each of them once.
+//! Spans that do not fit into memory, in partitions by trace.
 
 use super::Task;
 use super::local::Shuffle;
@@ -56,6 +56,30 @@ impl Partitions {
         accounts: &mut [InputAccount],
         mut take: impl FnMut(&SpanStore) -> Result<(), String>,
     ) -> Result<(), String> {
+        let mut logs = std::mem::take(&mut self.logs);
+        self.read_each((inputs, context), |spans| {
+            let (mut spans, joined) = logs.join(spans);
+            joined.count_in(accounts);
+            spans.set_synopsis(&self.synopsis);
+            take(&spans)
+        })
+    }
+
+    /// Passes on the same groups as [`Self::each`] will, without their logs.
+    pub(crate) fn preview(&self, how: (&Inputs, &Context), mut take: impl FnMut(&SpanStore)) -> Result<(), String> {
+        self.read_each(how, |spans| {
+            let (mut spans, _) = spans.distinct();
+            spans.set_synopsis(&self.synopsis);
+            take(&spans);
+            Ok(())
+        })
+    }
+
+    fn read_each(
+        &self,
+        (inputs, context): (&Inputs, &Context),
+        mut take: impl FnMut(SpanStore) -> Result<(), String>,
+    ) -> Result<(), String> {
         let mut related = Vec::new();
         for number in (0..=self.count).take_while(|_| context.stopped().is_none()) {
             context.at("partitions", Done::Items(number as u64, self.count as u64 + 1));
@@ -67,10 +91,7 @@ impl Partitions {
                 Some(ties) if !is_last => ties.set_apart(read, &mut related),
                 _ => read.store,
             };
-            let (mut spans, joined) = self.logs.join(spans);
-            joined.count_in(accounts);
-            spans.set_synopsis(&self.synopsis);
-            take(&spans)?;
+            take(spans)?;
         }
         Ok(())
     }

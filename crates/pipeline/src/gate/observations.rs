@@ -8,10 +8,13 @@ use causet_gate::config::Incomplete;
 use causet_gate::judge::{Observed, SyntaxError};
 use causet_traces::calls::Family;
 use causet_traces::causal::CausalGraph;
+use causet_traces::causal::lags::ClockCorrections;
 use causet_traces::store::SpanStore;
 
 #[derive(Default)]
 pub(super) struct Observations {
+    /// Known before the first group is added.
+    pub clocks: ClockCorrections,
     pub incomplete: IncompleteTraces,
     /// The requests that failed below a root without a status.
     pub hidden_failures: usize,
@@ -38,7 +41,8 @@ impl Observations {
         let missing = complete::missing_parents(store, family);
         let order = std::cell::LazyCell::new(|| CausalGraph::new(store));
         let routes = plan.loaded.config.spans.routes();
-        let subject = Observed { store, family, graph: &order, missing: counts_missing.then_some(&missing), routes };
+        let missing = counts_missing.then_some(&missing[..]);
+        let subject = Observed { store, family, graph: &order, missing, routes, clocks: &self.clocks };
         for (at, planned) in plan.expectations.iter().enumerate() {
             match (self.evidence.get_mut(at), planned.that.evidence(&subject)) {
                 (None, first) => self.evidence.push(first),

@@ -1,11 +1,11 @@
 //! Judges the traces of a gate by detectors and expectations, and applies suppressions and the baseline.
 
-use super::Run;
 use super::observations::Observations;
 use super::paths::{RoutedPaths, is_accepted_path};
 use super::rules::ConfiguredRules;
 use super::selection;
 use super::structure::StructureCheck;
+use super::{Run, spill_error};
 use crate::check::request::{Source, absolute, known_as};
 use crate::inputs::blind_spots::BlindSpots;
 use crate::inputs::proviso::Proviso;
@@ -26,6 +26,7 @@ use causet_report::outcome::{
 use causet_traces::calls::Family;
 use causet_traces::calls::undecided::is_outcome_key;
 use causet_traces::causal::CausalOutline;
+use causet_traces::causal::lags::{ClockCorrections, OffsetEvidence};
 use causet_traces::extract;
 use causet_traces::store::SpanStore;
 use std::borrow::Cow;
@@ -48,9 +49,14 @@ impl Run<'_> {
             requires_complete_traces: plan.loaded.config.traces.incomplete == Incomplete::Fail,
         };
 
+        let clocks = match self.clock_corrections(data) {
+            Ok(clocks) => clocks,
+            Err(message) => return self.report.errors.push(spill_error(message)),
+        };
+
         let mut survey = Survey::default();
         let mut paths = RoutedPaths::default();
-        let mut observations = Observations::default();
+        let mut observations = Observations { clocks, ..Observations::default() };
         let (mut overview, mut repairs, mut shown) = (None, Vec::new(), None);
         let mut structure = self.structure_check();
         let mut unseen = BlindSpots::default();
@@ -163,6 +169,24 @@ impl Run<'_> {
         if context.has_page() {
             context.exhibit_traces(&shown.as_ref().unwrap_or(&data.spans).repaired().store, &self.report);
         }
+    }
+
+    /// Any trace may prove an offset that changes the duration of any other, so this takes a pass of its own.
+    fn clock_corrections(&self, data: &Data) -> Result<ClockCorrections, String> {
+        if !self.plan.expectations.iter().any(|planned| planned.that.needs_clocks()) {
+            return Ok(ClockCorrections::default());
+        }
+
+        let mut evidence = OffsetEvidence::default();
+        let mut add = |spans: &SpanStore| {
+            let repaired = spans.repaired();
+            evidence.add(&repaired.store, &Family::new(&repaired.store));
+        };
+        match &self.partitions {
+            Some(partitions) => partitions.preview((self.inputs, self.context), add)?,
+            None => add(&data.spans),
+        }
+        Ok(evidence.corrections())
     }
 
     /// Checks the operations in the traces. `incomplete` does not apply to them: a lost operation changes a verdict.

@@ -13,7 +13,7 @@
 //!
 //! If the sender was lost, but its trace is there, the root of that trace stands in for it.
 //!
-//! Only recorded links count, and no ids of messages, because partitions keep only linked traces together.
+//! Only recorded links count for jobs, and no ids of messages, because partitions keep only linked traces together.
 
 use super::call::FAR;
 use super::{Call, Family};
@@ -79,6 +79,14 @@ impl Family {
     #[doc(hidden)]
     pub fn last_message<'a>(&self, handler: StoredSpan<'a>) -> Option<Call<'a>> {
         self.continuations(handler.store())?.messages(handler).max_by_key(|message| message.caller.start())
+    }
+
+    /// The sender of that message, or without any link, the one whose message has the same id.
+    pub(super) fn linked_sender<'a>(&self, handler: StoredSpan<'a>) -> Option<StoredSpan<'a>> {
+        if handler.links().len() == 0 {
+            return self.linked(handler).next();
+        }
+        self.last_message(handler).map(|message| message.caller)
     }
 }
 

@@ -75,9 +75,7 @@ impl<'a> Message<'a> {
         };
         let parent = family.reduced(store).upwards(handler).nth(1).filter(is_sender);
 
-        // Of a batch, the last message counts: the others also waited until the batch was complete. Unlike `Continuations`,
-        // this also follows the id of a message.
-        let sender = family.linked(handler).chain(parent).max_by_key(|sender| sender.start())?;
+        let sender = family.linked_sender(handler).into_iter().chain(parent).max_by_key(|sender| sender.start())?;
         let is_timed = sender.start() > 0 && handler.start() > 0;
         (is_timed && family.devices(store).are_comparable(sender, handler)).then_some(Self { sender, handler })
     }

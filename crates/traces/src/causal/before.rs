@@ -367,6 +367,16 @@ impl ClockOrder {
         self.offset(from, to).assumed
     }
 
+    /// The pairs of clocks that are known to differ, in no particular order.
+    pub(super) fn differing_clocks(&self) -> impl Iterator<Item = (ClockId, ClockId)> {
+        self.leads.iter().filter(|(_, lead)| **lead < 0).map(|(clocks, _)| *clocks)
+    }
+
+    /// Whether an offset could make up most of a constant wait of messages between two clocks.
+    pub fn may_explain_wait(&self, sender: ClockId, handler: ClockId, wait_ns: u64) -> bool {
+        self.may_be_ahead(sender, handler, wait_ns / 2)
+    }
+
     /// Whether nothing rules out that the clock `to` is this many nanoseconds ahead of `from`.
     pub fn may_be_ahead(&self, from: ClockId, to: ClockId, nanos: u64) -> bool {
         self.offset(from, to).certain.most >= i128::from(nanos)

@@ -6,8 +6,8 @@
 
 use super::before::{ClockEvidence, ClockOrder, Elapsed, Leads, Moment, SpanTimes, chained, tighten};
 use crate::calls::{Call, Family};
-use crate::store::ClockId;
-use foldhash::HashSet;
+use crate::store::{ClockId, SpanStore};
+use foldhash::{HashMap, HashSet};
 
 /// What some calls and messages show about the offsets of clocks.
 #[derive(Clone, Debug, Default)]
@@ -16,11 +16,11 @@ pub struct LagEvidence(Leads);
 
 impl LagEvidence {
     /// O(calls · log processes).
-    pub fn of<'a>(calls: impl Iterator<Item = Call<'a>>, family: &Family, times: &SpanTimes<'_>) -> Self {
+    pub fn of(store: &SpanStore, family: &Family, times: &SpanTimes<'_>) -> Self {
         let mut leads = Leads::new();
-        for Call { caller, callee } in calls {
+        for Call { caller, callee } in Call::all(store, family).chain(family.linked_messages(store)) {
             let (sent, ended) = (times.start(caller), times.end(callee));
-            let is_comparable = family.devices(caller.store()).are_comparable(caller, callee);
+            let is_comparable = family.devices(store).are_comparable(caller, callee);
             if is_comparable && sent.clock != ended.clock && sent.is_recorded() && ended.is_recorded() {
                 tighten(&mut leads, (sent.clock, ended.clock), i128::from(ended.latest) - i128::from(sent.earliest));
             }
@@ -46,7 +46,7 @@ impl LagEvidence {
 
         let mut leads = if is_unsteady { self.0.clone() } else { tightest };
         leads.retain(|_, lead| *lead < 0);
-        ClockLags { lagging: leads.keys().map(|(_, to)| *to).collect(), leads, is_unsteady }
+        ClockLags { leads, is_unsteady }
     }
 }
 
@@ -56,17 +56,11 @@ impl LagEvidence {
 pub struct ClockLags {
     /// Only the negative ones.
     leads: Leads,
-    lagging: HashSet<ClockId>,
     /// Whether no constant offsets fit, so that a lag may not apply to every span.
     is_unsteady: bool,
 }
 
 impl ClockLags {
-    /// Whether a clock is behind any other.
-    pub fn is_behind(&self, clock: ClockId) -> bool {
-        self.lagging.contains(&clock)
-    }
-
     /// How many nanoseconds `clock` is behind `reference`, at least.
     pub fn behind(&self, clock: ClockId, reference: ClockId) -> u64 {
         self.leads.get(&(reference, clock)).map_or(0, |lead| u64::try_from(-lead).unwrap_or(u64::MAX))
@@ -88,5 +82,66 @@ impl ClockLags {
             }
         }
         Elapsed::between(from, to, offset)
+    }
+}
+
+/// What the calls and messages of some traces show about clocks. That of partitions merges.
+#[derive(Default)]
+#[doc(hidden)]
+pub struct OffsetEvidence {
+    calls: ClockEvidence,
+    lags: LagEvidence,
+}
+
+impl OffsetEvidence {
+    /// Adds whole traces, with those that they link to.
+    pub fn add(&mut self, store: &SpanStore, family: &Family) {
+        let times = SpanTimes::new(store, family);
+        self.calls.merge(times.evidence());
+        self.lags.merge(LagEvidence::of(store, family, &times));
+    }
+
+    /// The least corrections that explain all of it.
+    pub fn corrections(&self) -> ClockCorrections {
+        let (order, lags) = (self.calls.order(None), self.lags.lags(&self.calls));
+        let mut corrections = ClockCorrections::default();
+
+        for (one, other) in order.differing_clocks().chain(lags.leads.keys().copied()) {
+            for (reference, clock) in [(one, other), (other, one)] {
+                let possible = order.assumed_offset(reference, clock);
+                let mut lead = possible.least.max(0).min(possible.most);
+                if let Some(&most) = lags.leads.get(&(reference, clock)) {
+                    lead = lead.min(most);
+                }
+
+                let correction = i64::try_from(-lead).unwrap_or(0);
+                if correction != 0 {
+                    corrections.nanos.insert((reference, clock), correction);
+                    corrections.corrected.insert(clock);
+                }
+            }
+        }
+        corrections
+    }
+}
+
+/// What the times of one clock provably need to be read by another.
+#[derive(Default)]
+#[doc(hidden)]
+pub struct ClockCorrections {
+    /// By reference and clock; none is zero.
+    nanos: HashMap<(ClockId, ClockId), i64>,
+    corrected: HashSet<ClockId>,
+}
+
+impl ClockCorrections {
+    /// Whether a clock needs a correction for any reference.
+    pub fn concern(&self, clock: ClockId) -> bool {
+        self.corrected.contains(&clock)
+    }
+
+    /// The nanoseconds to add to a time of `clock`.
+    pub fn of(&self, clock: ClockId, reference: ClockId) -> i64 {
+        self.nanos.get(&(reference, clock)).copied().unwrap_or(0)
     }
 }

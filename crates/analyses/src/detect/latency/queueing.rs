@@ -3,7 +3,9 @@
 use crate::calls::Call;
 use crate::detect::prelude::*;
 use crate::statistics::Histogram;
-use crate::store::{SpanKind, StoredSpan, Sym};
+use crate::store::{SpanKind, StoredSpan};
+use causet_traces::causal::before::SpanTimes;
+use std::sync::LazyLock;
 
 /// The detector.
 pub(crate) const DETECTOR: Detector = Detector {
@@ -25,7 +27,8 @@ struct Waits {
     /// How long each call waited, and how long its handling took.
     times: Vec<[u64; 2]>,
     found: Candidates,
-    on_one_host: u64,
+    /// The long waits of messages that no offset of clocks can explain.
+    certain: u64,
 }
 
 /// Counts are kept by service, operation, and whether it is called or handles messages.
@@ -34,6 +37,17 @@ fn tally(view: &View<'_>, thresholds: &Thresholds) -> Tally {
     let is_timed = |call: &Call<'_>| !call.is_message() || devices.are_comparable(call.caller, call.callee);
     let least = thresholds.get("least-calls");
     let has_links = view.store.has_links();
+
+    // A wait is only called constant if it is at least half of the median, so shorter ones need no clocks.
+    let family = view.graph.family();
+    let clocks = LazyLock::new(|| SpanTimes::new(view.store, family).evidence().order(None));
+    let least_constant_ns = thresholds.get("least-queue") * 1e6 / 2.0;
+    let is_certain = |call: Call<'_>, wait: u64| {
+        call.is_message()
+            && wait as f64 >= least_constant_ns
+            && !clocks.may_explain_wait(family.clock(call.caller), family.clock(call.callee), wait)
+    };
+
     let waits = view.table.classes().collect(
         view.store,
         |handler| {
@@ -42,18 +56,18 @@ fn tally(view: &View<'_>, thresholds: &Thresholds) -> Tally {
             let is_message = Call::to(handler, view.reduced).map(Call::is_message).or(may_be_linked.then_some(true))?;
             view.may_have(handler, least).then(|| (handler.service(), handler.name(), is_message))
         },
-        |Waits { times, found, on_one_host }: &mut Waits, handler| {
+        |Waits { times, found, certain }: &mut Waits, handler| {
             if let Some(call) = call_to(handler, view).filter(is_timed)
                 && let Some(wait) = wait(call)
             {
-                *on_one_host += u64::from(is_on_one_host(call));
+                *certain += u64::from(is_certain(call, wait));
                 times.push([wait, handler.duration()]);
                 found.add(descending(wait), handler);
             }
         },
     );
     let mut tally = Tally::default();
-    for ((service, name, is_message), Waits { times, found, on_one_host }) in
+    for ((service, name, is_message), Waits { times, found, certain }) in
         waits.into_iter().filter(|(_, of)| !of.times.is_empty())
     {
         let [durations, handling] = [0, 1].map(|which| Histogram::of(times.iter().map(|times| (times[which], 0))));
@@ -61,8 +75,9 @@ fn tally(view: &View<'_>, thresholds: &Thresholds) -> Tally {
         let [service, name] = [service, name].map(|sym| view.store.text(sym).to_owned());
         let key =
             |what: &str| [service.clone(), name.clone(), MEDIA[usize::from(is_message)].to_owned(), what.to_owned()];
-        tally.add(key(WAITING), Counts { calls: found.count, found, durations, ..Counts::default() });
-        tally.add(key(HANDLING), Counts { calls: on_one_host, durations: handling, ..Counts::default() });
+        let sums = [certain, 0, 0];
+        tally.add(key(WAITING), Counts { calls: found.count, found, sums, durations, ..Counts::default() });
+        tally.add(key(HANDLING), Counts { durations: handling, ..Counts::default() });
     }
     tally
 }
@@ -73,11 +88,6 @@ fn call_to<'a>(handler: StoredSpan<'a>, view: &View<'_>) -> Option<Call<'a>> {
         let linked = view.graph.family().last_message(handler)?;
         (linked.is_message() && linked.caller.process_id() != handler.process_id()).then_some(linked)
     })
-}
-
-fn is_on_one_host(call: Call<'_>) -> bool {
-    let [sender, receiver] = [call.caller, call.callee].map(|span| span.process_identity().machine);
-    sender == receiver && sender != Sym::EMPTY
 }
 
 fn judge(tally: &Tally, _: &Tally, thresholds: &Thresholds) -> Vec<Finding> {
@@ -93,7 +103,8 @@ fn judge(tally: &Tally, _: &Tally, thresholds: &Thresholds) -> Vec<Finding> {
         let (waited, worked) = (duration(wait), duration(work));
         let mut title = format!("{} {medium} wait {waited} (median) for {worked} of work", counts.calls);
         let shortest = counts.durations.quantile(0.0)?;
-        if medium == MEDIA[1] && handling.calls == 0 && shortest >= wait / 2 {
+        let [certain, ..] = counts.sums;
+        if medium == MEDIA[1] && certain == 0 && shortest >= wait / 2 {
             title += &format!("; {} of it is constant, and is either a wait or a clock offset", duration(shortest));
         }
         let evidence = vec![
@@ -108,7 +119,7 @@ fn judge(tally: &Tally, _: &Tally, thresholds: &Thresholds) -> Vec<Finding> {
 
 /// What an operation handles.
 const MEDIA: [&str; 2] = ["calls", "messages"];
-/// Fourth words of the keys: how long calls waited, and how long their handling took. The calls of the second are those within one host.
+/// Fourth words of the keys: how long calls waited, and how long their handling took.
 const WAITING: &str = "wait";
 const HANDLING: &str = "work";
 

@@ -79,7 +79,7 @@ fn constant_wait(
     let family = calls.all_spans;
     let sender = calls.store.span(family.delivery(handler)?.sender as usize);
     let clocks = SpanTimes::new(calls.store, family).evidence().order(None);
-    clocks.may_be_ahead(family.clock(sender), family.clock(handler), ns).then_some(Remark::WaitOrOffset { ns })
+    clocks.may_explain_wait(family.clock(sender), family.clock(handler), ns).then_some(Remark::WaitOrOffset { ns })
 }
 
 /// Adds the words of the spans. Returns the name of the inner span that has most of the time, if one has.
