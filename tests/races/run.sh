@@ -49,6 +49,7 @@ redis)
     use_python
     python "$here/with_redis.py" pytest --quiet -p no:cacheprovider "$root/integrations/python/tests/on_redis.py"
     python "$here/with_redis.py" node --test-reporter spec "$root/integrations/node/test/redis.test.js"
+    pytest --quiet -p no:cacheprovider "$here/rq_drill.py"
     ;;
 record)
     folder=${2:?name a folder for the recordings}
