@@ -4,8 +4,11 @@ import re
 import subprocess
 import sys
 import time
+from collections.abc import Iterator
+from contextlib import contextmanager
+from dataclasses import dataclass
 
-from harness import bench, parser
+from harness import Bench, bench, parser
 from store import OPENER, attributes, cpu_seconds, field, post, span_id, time_field, trace_id
 
 KEYS_IN_A_BATCH = 1000
@@ -21,10 +24,37 @@ def put(key: int) -> bytes:
     return field(2, ids + field(5, b"put") + time_field(7, key, 0) + time_field(8, key, 100) + operation)
 
 
-def wait_until_checked(page: str, operations: int) -> None:
+@dataclass(frozen=True)
+class Collector:
+    pid: int
+    traces: str
+    page: str
+
+    def metrics(self) -> dict[str, str]:
+        with OPENER.open(f"{self.page}/metrics") as response:
+            return dict(line.split() for line in response.read().decode().splitlines() if not line.startswith("#"))
+
+
+@contextmanager
+def collecting(setup: Bench, name: str, *options: str) -> Iterator[Collector]:
+    ports = [f"--listen={service}=127.0.0.1:0" for service in ("http", "grpc", "page")]
+    command = [str(setup.binary), "collect", *options, *ports]
+    log = setup.scratch / f"{name}.txt"
+
+    with log.open("w") as output, subprocess.Popen(command, stdout=output, stderr=output) as process:
+        try:
+            while not (urls := re.search(r"HTTP on (\S+)\nlive page (\S+)\n", log.read_text())):
+                if process.poll() is not None:
+                    sys.exit(log.read_text())
+                time.sleep(0.1)
+            yield Collector(process.pid, f"{urls[1]}/v1/traces", urls[2])
+        finally:
+            process.terminate()
+
+
+def wait_until_checked(collector: Collector, operations: int) -> None:
     while True:
-        with OPENER.open(f"{page}/metrics") as response:
-            metrics = dict(line.split() for line in response.read().decode().splitlines() if not line.startswith("#"))
+        metrics = collector.metrics()
         if metrics["causet_unchecked_operations_total"] != "0" or metrics["causet_overflows_total"] != "0":
             sys.exit("the collector has not kept all keys")
         if int(metrics["causet_checked_operations_total"]) >= operations:
@@ -43,31 +73,19 @@ def main() -> None:
     arguments.add_argument("--keys", type=int, default=100_000)
     options = arguments.parse_args()
 
-    with bench(options) as setup:
-        ports = [f"--listen={service}=127.0.0.1:0" for service in ("http", "grpc", "page")]
-        check = ["--property=linearizable", "--model=kv", "--max-delay=1s"]
-        command = [str(setup.binary), "collect", "--no-config", *check, *ports]
-        log = setup.scratch / "collector.txt"
+    check = ["--no-config", "--property=linearizable", "--model=kv", "--max-delay=1s"]
+    with bench(options) as setup, collecting(setup, "collector", *check) as collector:
+        empty = percent_of_a_core(collector.pid)
 
-        with log.open("w") as output, subprocess.Popen(command, stdout=output, stderr=output) as collector:
-            try:
-                while not (urls := re.search(r"HTTP on (\S+)\nlive page (\S+)\n", log.read_text())):
-                    if collector.poll() is not None:
-                        sys.exit(log.read_text())
-                    time.sleep(0.1)
-                empty = percent_of_a_core(collector.pid)
+        keys = range(1, options.keys + 1)
+        for first in range(0, len(keys), KEYS_IN_A_BATCH):
+            spans = b"".join(map(put, keys[first : first + KEYS_IN_A_BATCH]))
+            post(collector.traces, field(1, field(2, spans)))
+            wait_until_checked(collector, first - MAX_UNCHECKED)
 
-                keys = range(1, options.keys + 1)
-                for first in range(0, len(keys), KEYS_IN_A_BATCH):
-                    spans = b"".join(map(put, keys[first : first + KEYS_IN_A_BATCH]))
-                    post(f"{urls[1]}/v1/traces", field(1, field(2, spans)))
-                    wait_until_checked(urls[2], first - MAX_UNCHECKED)
-
-                wait_until_checked(urls[2], len(keys))
-                time.sleep(QUIET_SECONDS)
-                print(f"{len(keys):,} keys: {percent_of_a_core(collector.pid):.2f} % of a core; empty: {empty:.2f} %")
-            finally:
-                collector.terminate()
+        wait_until_checked(collector, len(keys))
+        time.sleep(QUIET_SECONDS)
+        print(f"{len(keys):,} keys: {percent_of_a_core(collector.pid):.2f} % of a core; empty: {empty:.2f} %")
 
 
 if __name__ == "__main__":

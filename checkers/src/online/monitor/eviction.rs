@@ -10,6 +10,7 @@ use crate::online::object::Object;
 use crate::online::reporter::Reporter;
 use crate::order::Sort;
 use foldhash::quality::FixedState;
+use std::cmp::Reverse;
 use std::hash::BuildHasher;
 use std::time::Duration;
 
@@ -83,6 +84,31 @@ impl EvictedKeys {
     }
 }
 
+/// How much is lost with an object; the least first.
+#[derive(PartialEq, Eq, PartialOrd, Ord)]
+enum Worth {
+    /// All its operations have a verdict. The least recently used key is the least likely to return.
+    Judged { used: Option<Duration> },
+    /// If more keys wait than fit, those furthest from their verdict go. Otherwise each would go just before it is judged.
+    Waiting { since: Reverse<Duration> },
+    /// A late span may still correct it.
+    Violated { used: Option<Duration> },
+}
+
+impl Worth {
+    fn of(object: &Object) -> Self {
+        if object.window.has_violations() {
+            return Self::Violated { used: object.latest };
+        }
+
+        let operations = object.operations.iter().chain(object.window.waiting());
+        match operations.filter(|operation| !operation.is_counted).map(|operation| operation.arrived).min() {
+            Some(arrived) => Self::Waiting { since: Reverse(arrived) },
+            None => Self::Judged { used: object.latest },
+        }
+    }
+}
+
 impl<R: Reporter> Monitor<R> {
     /// Replaces the default limit, before the first operation.
     #[doc(hidden)]
@@ -90,7 +116,7 @@ impl<R: Reporter> Monitor<R> {
         self.memory_limit = bytes;
     }
 
-    /// Bounds the memory: first by giving up the revision of passes, then by forgetting the least recently used objects.
+    /// Bounds the memory: first by giving up the revision of passes, then by forgetting the objects of least [`Worth`].
     pub(super) fn limit(&mut self, now: Duration) {
         // The other half is for the filters, the spans that wait, and the gaps between allocations.
         let budget = self.memory_limit / 2;
@@ -112,11 +138,10 @@ impl<R: Reporter> Monitor<R> {
         if self.size <= target {
             return;
         }
-        let mut by_age: Vec<_> = self.objects.iter().collect();
-        by_age.order_by_key(|(_, object)| (object.window.has_violations(), object.latest));
-        let keys: Vec<Value> = by_age.into_iter().map(|(key, _)| key.clone()).collect();
+        let mut by_worth: Vec<_> = self.objects.iter().map(|(key, object)| (Worth::of(object), key.clone())).collect();
+        by_worth.order_by(|(one, _), (other, _)| one.cmp(other));
 
-        for key in keys {
+        for (_, key) in by_worth {
             if self.size <= target {
                 break;
             }

@@ -519,6 +519,29 @@ fn what_the_memory_limit_forgot_is_neither_a_pass_nor_a_violation() {
 }
 
 #[test]
+fn keys_keep_getting_verdicts_while_more_wait_than_fit() {
+    const ROUNDS: u64 = 10;
+    const KEYS_IN_A_DELAY: u64 = 200;
+
+    let mut calls = Vec::new();
+    for key in 0..ROUNDS * KEYS_IN_A_DELAY {
+        let arrival = 3 * DELAY + key * DELAY / KEYS_IN_A_DELAY;
+        for (step, command, output) in [(2, format!("SET {key} 1"), None), (0, format!("GET {key}"), Some("1"))] {
+            let call = Call::serial(calls.len() as u64 + 1, &command, output);
+            calls.push(Call { start: arrival - step, end: arrival - step, arrival, ..call });
+        }
+    }
+    let mut watch = Watch { is_long: true, memory_limit: Some(200 << 10), ..Watch::default() };
+    watch.run("linearizable", &calls, 0, (ROUNDS + 6) * DELAY);
+
+    // About a third of the waiting keys fit.
+    let counts = &watch.summary.counts;
+    assert!(counts.checked > calls.len() as u64 / 5, "{counts:?}");
+    assert_eq!(counts.checked + counts.forgotten, calls.len() as u64);
+    assert_eq!(ruling(&watch.summary).answer(), Some(Answer::Unknown));
+}
+
+#[test]
 fn a_correct_cache_is_never_violated_under_any_memory_limit() {
     let mut overflows = 0;
     for seed in seeds(24) {
