@@ -228,6 +228,89 @@ fn a_duration_allows_for_an_offset_that_any_other_trace_proves_also_in_partition
 }
 
 #[test]
+fn an_offset_that_prompt_jobs_refute_excuses_no_late_job() {
+    for (last_wait, exit) in [(10 * MS, 0), (8 * SECOND, 1)] {
+        for is_linked in [false, true] {
+            // The worker's clock was set forward after the jobs.
+            let mut spans = Proof::CallToWorker.spans(90);
+            spans[1].start += 8 * SECOND;
+            spans[1].end += 8 * SECOND;
+            for (number, wait) in [(1, 10 * MS), (2, last_wait)] {
+                let [root, publish] = request(10 * number, 20 * number * SECOND);
+                let linked = job(10 * number + 2, &publish, wait);
+                let job = if is_linked { linked } else { Sketch { links: Vec::new(), ..linked.below(&publish) } };
+                spans.extend([root, publish, job]);
+            }
+
+            let desk = recorded(&spans);
+            desk.expect(r#"trace_duration.max("api", "import") < "2s""#).exits(exit);
+            desk.expect(r#"leads_to("import", "process", within = "2s")"#).exits(3 * exit);
+        }
+    }
+}
+
+#[test]
+fn a_duration_allows_for_an_offset_that_drifts() {
+    for offset_ms in [-5000_i64, 5000] {
+        for (wait, exit) in [(10 * MS, 0), (5 * SECOND, 1)] {
+            let [root, publish] = request(10, 20 * SECOND);
+            let mut spans = vec![job(12, &publish, wait), root, publish];
+            for (id, drift) in [(30, 0), (40, 100 * MS)] {
+                let mut call = Proof::CallToWorker.spans(id);
+                call[1].start += drift;
+                call[1].end += drift;
+                spans.extend(call);
+            }
+
+            for span in spans.iter_mut().filter(|span| span.service == "worker") {
+                span.start = span.start.strict_add_signed(offset_ms * 1_000_000);
+                span.end = span.end.strict_add_signed(offset_ms * 1_000_000);
+            }
+            recorded(&spans).expect(r#"trace_duration.max("api", "import") < "2s""#).exits(exit);
+        }
+    }
+}
+
+#[test]
+fn the_jobs_that_a_service_sends_to_itself_dilute_no_limit_on_its_calls() {
+    let mut spans = Vec::new();
+    for number in 1..=10 {
+        let [mut root, publish] = request(10 * number, number * SECOND);
+        if number <= 2 {
+            root = Sketch { end: root.start + 500 * MS, ..root }.with("http.response.status_code", 500);
+        }
+        spans.extend([job(10 * number + 2, &publish, 10 * MS).of("api", CONSUMER), root, publish]);
+    }
+
+    let desk = recorded(&spans);
+    for diluted in [r#"latency.p90("api") < "100ms""#, r#"errors.rate("api") < 15%"#, "errors.rate < 15%"] {
+        desk.expect(diluted).exits(3).says("for the requests alone");
+    }
+    desk.expect(r#"latency.p50("api") < "100ms""#).exits(0);
+    desk.expect(r#"errors.rate("api") < 25%"#).exits(0);
+}
+
+#[test]
+fn jobs_and_polls_together_dilute_no_error_rate() {
+    let mut spans = Vec::new();
+    for number in 1..=10 {
+        let [root, publish] = request(10 * number, number * SECOND);
+        let tick = Sketch::new(10 * number + 3, "tick", root.start, root.end);
+        let status = if number <= 2 { 500 } else { 200 };
+        spans.extend([
+            job(10 * number + 2, &publish, 10 * MS),
+            root.with("http.response.status_code", status),
+            publish,
+            tick,
+        ]);
+    }
+
+    let desk = recorded(&spans);
+    desk.expect("requests.error_rate < 15%").exits(3).says("for the requests alone");
+    desk.expect("requests.error_rate < 25%").exits(0);
+}
+
+#[test]
 fn loose_ends_keep_the_verdict_and_are_counted() {
     let [root, publish] = request(10, SECOND);
     let [_, unrecorded] = request(20, SECOND);

@@ -1,10 +1,11 @@
 //! The traces that only continue another one. As further requests, they would dilute a percentile or an error rate.
 
 use causet_checkers::order::Sort;
-use causet_traces::calls::Family;
+use causet_traces::calls::{Call, Family};
 use causet_traces::store::{SpanStore, StoredSpan};
 use foldhash::HashSet;
 
+/// The positions of their root spans.
 #[derive(Default)]
 pub(super) struct JobTraces(HashSet<usize>);
 
@@ -22,14 +23,22 @@ impl JobTraces {
         for root in roots {
             let spans = family.by_trace().of(root.trace() as u32);
             if spans.iter().all(|span| jobs.job_of(*span).is_some_and(|job| reached.contains(&job))) {
-                traces.insert(root.trace());
+                traces.insert(root.index());
             }
             jobs.following(spans, &mut reached).for_each(drop);
         }
         Self(traces)
     }
 
+    /// Among the calls of services: the jobs that a service has sent to itself. In their sender's trace, they would be no calls.
+    pub(super) fn within_services<'a>(family: &Family, calls: impl Iterator<Item = StoredSpan<'a>>) -> Self {
+        let is_own_job = |call: &StoredSpan<'a>| {
+            family.linked_sender(*call).is_some_and(|caller| !Call { caller, callee: *call }.is_between_services())
+        };
+        Self(calls.filter(is_own_job).map(StoredSpan::index).collect())
+    }
+
     pub(super) fn contain(&self, span: StoredSpan<'_>) -> bool {
-        self.0.contains(&span.trace())
+        self.0.contains(&span.index())
     }
 }

@@ -317,7 +317,7 @@ fn threshold(measured: Measured, limit: &Limit, pass: Answer, about: (&Node, &Le
         Unit::Nanos => "with the polls that did more than wait, which may be jobs",
         _ => "without the traces that serve no call or message, which may be polls",
     };
-    let jobs = "without the jobs that only continue another trace";
+    let jobs = "for the requests alone, without the jobs that they link to";
     let mut doubts = if_mistaken.zip(Some(polls)).into_iter().chain(without_jobs.zip(Some(jobs)));
     let doubt = doubts.find(|(other, _)| judged.answer == pass && !is_certain((low, other.max(high))));
     let Some((other, doubt)) = doubt else { return judged };

@@ -148,13 +148,21 @@ fn calls(
     if name == "calls.count" {
         return Seen::Count(Count::of(store, &spans, spans.len(), unseen));
     }
+
+    let calls = spans.iter().map(|&span| store.span(span));
+    let jobs = match condition {
+        _ if whole => JobTraces::among(store, family, calls.filter(|span| span.is_timed())),
+        _ if is_of_services => JobTraces::within_services(family, calls),
+        Condition::Named(Name::Service(_)) => JobTraces::within_services(family, calls),
+        _ => JobTraces::default(),
+    };
     if !name.starts_with("latency") {
-        return errors(name, &spans, (is_of_services, unseen), subject, undecided);
+        return errors(name, (&spans, &jobs), (is_of_services, unseen), subject, undecided);
     }
+
     unseen += subject.count_open(spans.iter().map(|&span| store.span(span)).filter(|span| !span.is_timed()));
     spans.retain(|&span| store.span(span).is_timed());
     let timed = spans.iter().map(|&span| store.span(span));
-    let jobs = if whole { JobTraces::among(store, family, timed.clone()) } else { JobTraces::default() };
     let durations =
         timed.map(|span| (if whole { family.request_duration(span) } else { span.duration() }, span.index()));
     let polls = if whole { family.busy_polls(store) } else { Vec::new() };
@@ -176,7 +184,7 @@ fn whole_traces(limit: &Limit, condition: Option<&Condition>, subject: &Observed
 
     let duration = |root: &StoredSpan<'_>| Some((durations[root.trace()].ns()?, root.index()));
     let polls = if condition.is_none() { family.busy_polls(store) } else { Vec::new() };
-    numbers(limit, store, roots.iter().filter_map(duration).collect(), &jobs, polls, unseen)
+    numbers(limit, store, roots.iter().filter_map(duration).collect(), &JobTraces::default(), polls, unseen)
 }
 
 /// `durations` are nanoseconds with the position of their span. `polls` may be requests too.
@@ -213,7 +221,7 @@ fn numbers(
 /// For `errors.…` of some calls, beside which there may be `unseen` ones.
 fn errors(
     name: &str,
-    calls: &[usize],
+    (calls, jobs): (&[usize], &JobTraces),
     (is_of_services, unseen): (bool, usize),
     subject: &Observed<'_>,
     undecided: &mut Vec<usize>,
@@ -242,12 +250,17 @@ fn errors(
         rate.all += weight;
         if failed.binary_search(&span.index()).is_ok() {
             rate.failed += weight;
+            rate.failed_jobs += if jobs.contain(span) { weight } else { 0.0 };
         } else if worst.binary_search(&span.index()).is_ok() {
             rate.may_fail += weight;
             rate.may_succeed += weight;
         } else {
             rate.succeeded += weight;
-            rate.unserved += if serving[span.trace()] { 0.0 } else { weight };
+            if jobs.contain(span) {
+                rate.succeeded_jobs += weight;
+            } else if !serving[span.trace()] {
+                rate.unserved += weight;
+            }
         }
     }
     Seen::Rate(Box::new([rate, Rate::default()]))

@@ -24,7 +24,7 @@ pub(super) struct Measured {
     pub of: String,
     /// The highest value if polls were taken for requests, or requests for polls.
     pub if_mistaken: Option<f64>,
-    /// The value without the traces that only continue another one, if there are any.
+    /// The highest value without the traces that only continue another one, if there are any.
     pub without_jobs: Option<f64>,
 }
 
@@ -106,14 +106,18 @@ fn rate(rate: &Rate, what: &str, facts: &Facts, is_of_all: bool) -> Option<Measu
         (rate.failed + rate.succeeded, rate.may_fail + unseen, rate.may_succeed + unseen);
     let highest = |known: f64| (rate.failed + may_fail) / (known + may_fail);
     let in_background = if facts.has_requests { rate.unserved } else { 0.0 };
+
     let jobs = rate.failed_jobs + rate.succeeded_jobs;
+    let requests = known + may_fail - jobs - if is_of_all { in_background } else { 0.0 };
+    let without_jobs = (jobs > 0.0 && requests > 0.0).then(|| (rate.failed - rate.failed_jobs + may_fail) / requests);
+
     (rate.count.all > 0).then(|| Measured {
         value: Some(rate.failed / rate.all),
         range: (rate.failed / (known + may_succeed), highest(known)),
         exemplars: rate.count.examples.spans(),
         of: counted(rate.count.all as u64, what),
         if_mistaken: is_of_all.then(|| highest(known - in_background)),
-        without_jobs: (jobs > 0.0).then(|| (rate.failed - rate.failed_jobs) / (rate.all - jobs)),
+        without_jobs,
     })
 }
 
@@ -126,7 +130,7 @@ fn range(name: &str, all: &[(f64, f64)], unseen: usize, [lowest, highest]: [f64;
 
 fn latency(name: &str, numbers: &Numbers, facts: &Facts, is_of_all: bool) -> Measured {
     let what = if is_of_all || name.starts_with("trace_duration.") { "trace" } else { "call" };
-    let durations = &mut [&numbers.ascending[..], &numbers.jobs].concat();
+    let mut durations = [&numbers.ascending[..], &numbers.jobs].concat();
     durations.order_by(|a, b| a.0.total_cmp(&b.0));
     if durations.is_empty() {
         return no_data(format!("no {what} has a known duration"));
@@ -136,13 +140,18 @@ fn latency(name: &str, numbers: &Numbers, facts: &Facts, is_of_all: bool) -> Mea
         numbers.slowest.spans().into_iter().take(1).chain(numbers.count.examples.spans()).collect();
     exemplars.dedup();
     exemplars.truncate(EXEMPLARS);
+
+    let possible =
+        |durations: &[(f64, f64)]| range(name, durations, numbers.count.unseen, [0.0, u64::MAX as f64], facts);
+    let with_polls = |durations: &[(f64, f64)]| highest_with(name, durations, numbers.polls.clone());
+    let requests = &numbers.ascending;
     Measured {
-        value: Some(statistic(name, durations)),
-        range: range(name, durations, numbers.count.unseen, [0.0, u64::MAX as f64], facts),
+        value: Some(statistic(name, &durations)),
+        range: possible(&durations),
         exemplars,
         of: counted(numbers.count.all as u64, what),
-        if_mistaken: is_of_all.then(|| highest_with(name, durations, numbers.polls.clone())),
-        without_jobs: (!numbers.jobs.is_empty()).then(|| statistic(name, &numbers.ascending)),
+        if_mistaken: is_of_all.then(|| with_polls(&durations)),
+        without_jobs: (!numbers.jobs.is_empty()).then(|| with_polls(requests).max(possible(requests).1)),
     }
 }
 

@@ -65,8 +65,11 @@ pub(super) fn gather(selection: Option<&Condition>, subject: &Observed<'_>, unde
             }
             (Some(_), Some(false)) => {
                 rate.succeeded += weight;
-                rate.succeeded_jobs += if jobs.contain(root) { weight } else { 0.0 };
-                rate.unserved += if serving[root.trace()] { 0.0 } else { weight };
+                if jobs.contain(root) {
+                    rate.succeeded_jobs += weight;
+                } else if !serving[root.trace()] {
+                    rate.unserved += weight;
+                }
             }
             (None, Some(true)) => rate.may_fail += weight,
             (None, Some(false)) => rate.may_succeed += weight,

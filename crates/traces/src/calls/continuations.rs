@@ -82,7 +82,8 @@ impl Family {
     }
 
     /// The sender of that message, or without any link, the one whose message has the same id.
-    pub(super) fn linked_sender<'a>(&self, handler: StoredSpan<'a>) -> Option<StoredSpan<'a>> {
+    #[doc(hidden)]
+    pub fn linked_sender<'a>(&self, handler: StoredSpan<'a>) -> Option<StoredSpan<'a>> {
         if handler.links().len() == 0 {
             return self.linked(handler).next();
         }

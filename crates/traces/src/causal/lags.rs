@@ -1,8 +1,11 @@
-//! The offsets of clocks that messages prove, for deadlines.
+//! The offsets of clocks that calls and messages prove, for deadlines and durations.
 //!
 //! A span can't end before its cause starts. If jobs end 8 s before their messages were sent, the worker's clock is at least 8 s
 //! behind, and a job that seems to start at once is 8 s late. A start proves nothing, since a consumer's span may begin with
 //! its wait. Messages bound an offset from one side only, so the smallest one that explains them is assumed.
+//!
+//! Messages can also refute what calls show. If one call has the worker 8 s ahead, but a job ends 20 ms after its message, that
+//! clock was set in between, and the offset excuses no late job.
 
 use super::before::{ClockEvidence, ClockOrder, Elapsed, Leads, Moment, SpanTimes, chained, tighten};
 use crate::calls::{Call, Family};
@@ -35,25 +38,34 @@ impl LagEvidence {
 
     /// The lags, which also follow along the synchronous `calls`.
     pub fn lags(&self, calls: &ClockEvidence) -> ClockLags {
+        let bounds =
+            Some(chained(&self.0)).filter(|bounds| !is_contradictory(bounds)).unwrap_or_else(|| self.0.clone());
         if self.0.values().all(|lead| *lead >= 0) {
-            return ClockLags::default();
+            return ClockLags { bounds, ..ClockLags::default() };
         }
 
         let mut direct = calls.leads().clone();
         self.0.iter().for_each(|(clocks, lead)| tighten(&mut direct, *clocks, *lead));
         let tightest = chained(&direct);
-        let is_unsteady = tightest.iter().any(|((from, to), lead)| from == to && *lead < 0);
+        let is_unsteady = is_contradictory(&tightest);
 
         let mut leads = if is_unsteady { self.0.clone() } else { tightest };
         leads.retain(|_, lead| *lead < 0);
-        ClockLags { leads, is_unsteady }
+        ClockLags { bounds, leads, is_unsteady }
     }
+}
+
+/// Whether chained leads put a clock behind itself, so that no constant offsets fit.
+fn is_contradictory(leads: &Leads) -> bool {
+    leads.iter().any(|((from, to), lead)| from == to && *lead < 0)
 }
 
 /// The clocks that are proven to be behind others.
 #[derive(Default)]
 #[doc(hidden)]
 pub struct ClockLags {
+    /// The leads by the ends of spans alone, without the bounds that replies give.
+    bounds: Leads,
     /// Only the negative ones.
     leads: Leads,
     /// Whether no constant offsets fit, so that a lag may not apply to every span.
@@ -68,20 +80,31 @@ impl ClockLags {
 
     /// Like [`ClockOrder::elapsed`], but it allows for the lags.
     pub fn elapsed(&self, order: &ClockOrder, from: Moment, to: Moment) -> Elapsed {
-        let mut offset = order.assumed_offset(from.clock, to.clock);
-        if let Some(&most) = self.leads.get(&(from.clock, to.clock)) {
+        Elapsed::between(from, to, self.offset(order.assumed_offset(from.clock, to.clock), from.clock, to.clock))
+    }
+
+    /// How far the clock `to` is ahead of `from`, if the calls alone show `offset`.
+    fn offset(&self, mut offset: Elapsed, from: ClockId, to: ClockId) -> Elapsed {
+        if let Some(&most) = self.bounds.get(&(from, to)) {
+            offset.least = offset.least.min(most);
+        }
+        if let Some(&lead) = self.bounds.get(&(to, from)) {
+            offset.most = offset.most.max(-lead);
+        }
+
+        if let Some(&most) = self.leads.get(&(from, to)) {
             offset.least = offset.least.min(most);
             if !self.is_unsteady {
                 offset.most = offset.most.min(most);
             }
         }
-        if let Some(least) = self.leads.get(&(to.clock, from.clock)).map(|lead| -lead) {
+        if let Some(least) = self.leads.get(&(to, from)).map(|lead| -lead) {
             offset.most = offset.most.max(least);
             if !self.is_unsteady {
                 offset.least = offset.least.max(least);
             }
         }
-        Elapsed::between(from, to, offset)
+        offset
     }
 }
 
@@ -106,10 +129,13 @@ impl OffsetEvidence {
         let (order, lags) = (self.calls.order(None), self.lags.lags(&self.calls));
         let mut corrections = ClockCorrections::default();
 
-        for (one, other) in order.differing_clocks().chain(lags.leads.keys().copied()) {
+        let direct = self.calls.leads().iter().filter(|(_, lead)| **lead < 0).map(|(clocks, _)| *clocks);
+        for (one, other) in order.differing_clocks().chain(direct).chain(lags.leads.keys().copied()) {
             for (reference, clock) in [(one, other), (other, one)] {
-                let possible = order.assumed_offset(reference, clock);
+                let by_calls = self.drift(reference, clock).unwrap_or_else(|| order.assumed_offset(reference, clock));
+                let possible = lags.offset(by_calls, reference, clock);
                 let mut lead = possible.least.max(0).min(possible.most);
+                // A lag may hide a late job even if it does not apply to every span.
                 if let Some(&most) = lags.leads.get(&(reference, clock)) {
                     lead = lead.min(most);
                 }
@@ -122,6 +148,13 @@ impl OffsetEvidence {
             }
         }
         corrections
+    }
+
+    /// If no constant fits the calls between two clocks: the offsets that `to` has passed through.
+    fn drift(&self, from: ClockId, to: ClockId) -> Option<Elapsed> {
+        let leads = self.calls.leads();
+        let (least, most) = (*leads.get(&(from, to))?, -*leads.get(&(to, from))?);
+        (least < most).then_some(Elapsed { least, most })
     }
 }
 
