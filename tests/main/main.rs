@@ -71,6 +71,7 @@ mod robustness;
 mod root_cause;
 mod round_trips;
 mod scripts;
+mod silent_clients;
 mod simulated_commands;
 mod simulated_values;
 mod simulation;

@@ -33,6 +33,16 @@ pub const SKEW_STEP: &str = "suspected-skew";
 pub const SKEW_SUSPECTED: &str = "it is violated only if the clocks of the hosts agree to within 100 ms; state their skew with \
                                   --clock-uncertainty, or 0 to trust them";
 
+/// For how long the exporter of a process may hold a span: the default batch interval and export timeout of the SDKs.
+pub const MAX_UNEXPORTED_NANOS: i64 = 35_000_000_000;
+
+/// The kind of the step that marks a violation which only a longer silence of a client explains.
+pub const SILENCE_STEP: &str = "suspected-silence";
+
+/// The text of that step.
+pub const SILENCE_SUSPECTED: &str =
+    "it is violated unless a client that recorded no end wrote more than 35 s after its last span";
+
 pub(crate) fn is_plain(function: &str) -> bool {
     matches!(function, "get" | "put" | "delete")
 }

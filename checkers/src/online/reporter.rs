@@ -22,10 +22,10 @@ pub trait Reporter {
     fn undecided(&self, _report: &Self::Report) -> Option<String> {
         None
     }
-    /// Whether a report would have a violation if the clocks of all hosts agreed.
+    /// If a report would have a violation but for a gap of which there is no sign, such as clock skew: what that gap would be.
     #[doc(hidden)]
-    fn suspects_skew(&self, _report: &Self::Report) -> bool {
-        false
+    fn suspicion(&self, _report: &Self::Report) -> Option<&'static str> {
+        None
     }
     /// Whether the checks trust the recorded times, and allow no difference between clocks.
     #[doc(hidden)]
@@ -80,9 +80,9 @@ pub struct MonitorCounts {
     /// How often the verdict on a key or register was unknown.
     #[doc(hidden)]
     pub undecided: u64,
-    /// How often that was a violation unless clocks differ.
+    /// The first [`Reporter::suspicion`] among those verdicts.
     #[doc(hidden)]
-    pub skewed: u64,
+    pub suspicion: Option<&'static str>,
     /// How often a limit made the monitor forget the state of a key.
     #[doc(hidden)]
     pub overflows: u64,
@@ -109,7 +109,7 @@ impl MonitorCounts {
         self.first_reads += later.first_reads;
         self.unanswered += later.unanswered;
         self.undecided += later.undecided;
-        self.skewed += later.skewed;
+        self.suspicion = self.suspicion.or(later.suspicion);
         self.overflows += later.overflows;
         self.forgotten += later.forgotten;
         self.forced_cuts += later.forced_cuts;

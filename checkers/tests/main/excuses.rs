@@ -5,7 +5,7 @@ use causet_checkers::budget::Budget;
 use causet_checkers::history::commands::{INCREMENT, REMOVE, SKEW_STEP};
 use causet_checkers::history::{Complete, Completion, History, HistoryBuilder, Loss, Recording, Value};
 use causet_checkers::verdict::{CauseKind, Verdict};
-use causet_checkers::{Clocks, Query, prepare};
+use causet_checkers::{Clocks, Outcome, Query, prepare};
 
 const MILLISECOND: i64 = 1_000_000;
 /// The time between two commands of the server.
@@ -158,9 +158,13 @@ impl Run {
     }
 
     fn verdict(&self, query: &Query<'_>) -> Verdict {
+        self.outcome(query).verdict
+    }
+
+    fn outcome(&self, query: &Query<'_>) -> Outcome {
         let history = self.history();
         let query = Query { model: Some("kv"), ..query.clone() };
-        prepare(&history, &query).unwrap().check_with_clocks("linearizable", &Clocks::Exact).unwrap().verdict
+        prepare(&history, &query).unwrap().check_with_clocks("linearizable", &Clocks::Exact).unwrap()
     }
 }
 
@@ -310,7 +314,8 @@ fn a_loss_elsewhere_hides_no_counterexample_that_skew_explains() {
             run.pause();
         }
 
-        let verdict = run.verdict(&within(None));
+        let Outcome { verdict, unknown, .. } = run.outcome(&within(None));
         assert!(matches!(verdict, Verdict::Violated(_)) && !accuses(&verdict), "{verdict:?}");
+        assert_eq!(unknown, [Value::str("k")], "accepting the counterexample must not accept the loss");
     }
 }

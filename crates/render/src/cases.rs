@@ -294,7 +294,7 @@ fn outline<'a>(group: &str, problem: Problem<'a>, why: String) -> Case<'a> {
 }
 
 /// A check, or some of its keys.
-fn of_result<'a>(report: &Report, problem: Problem<'a>, result: &CheckResult) -> Case<'a> {
+fn of_result<'a>(report: &Report, problem: Problem<'a>, result: &'a CheckResult) -> Case<'a> {
     let what = super::lattice::question(result);
     let name = format!("{} {what}", result.input);
     let group = if result.check.is_empty() { &result.property } else { &result.check };
@@ -315,8 +315,16 @@ fn of_result<'a>(report: &Report, problem: Problem<'a>, result: &CheckResult) ->
             Case { name: format!("{name}, undecided keys"), headline: headline(&why), why, ..part }
         }
         _ => {
-            let why = reason(report, result);
-            Case { part_of: None, headline: headline(&why), why, ..part }
+            // An unknown result has a counterexample if a silent client excuses it.
+            let excused = result.counterexamples.first();
+            let mut why = reason(report, result);
+            why.extend(excused.map(|example| format!("; the counterexample: {}", example.conclusion().text)));
+
+            let case = Case { part_of: None, headline: headline(&why), why, ..part };
+            match excused {
+                Some(example) => with_example(case, example),
+                None => case,
+            }
         }
     };
 
@@ -350,19 +358,23 @@ fn of_example<'a>(result: &CheckResult, what: &str, part: Case<'a>, example: &'a
     let key = example.partition.as_ref().map_or_else(String::new, |key| format!(", key {key}"));
     let why = example.conclusion().text;
     let proviso = if example.suspects_skew() { " only if the clocks agree; see --clock-uncertainty" } else { "" };
+    let headline = format!("{why}; {what} is violated in {}{proviso}", result.input);
+    with_example(Case { name: format!("{}{key}", part.name), headline, why, ..part }, example)
+}
+
+/// Gives a case the explanation, the spans and the place of a counterexample.
+fn with_example<'a>(case: Case<'a>, example: &'a Violation) -> Case<'a> {
     let span = |operation: &ViolatingOperation| {
         let span_id = operation.span_id.clone()?;
         Some(SpanRef { span_id, operation: operation.function.clone(), ..SpanRef::default() })
     };
     let mut case = Case {
-        name: format!("{}{key}", part.name),
-        headline: format!("{why}; {what} is violated in {}{proviso}", result.input),
-        why,
         text: explanation(example),
         spans: example.operations.iter().filter_map(span).collect(),
         counterexample: Some(example),
-        ..part
+        ..case
     };
+
     let failed = example.operations.iter().find(|operation| Some(operation.index) == example.failed_at);
     let place = failed.into_iter().chain(&example.operations).find_map(|operation| operation.place.as_ref());
     if let Some(place) = place {

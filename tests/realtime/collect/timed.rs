@@ -3,7 +3,8 @@
 use super::live::operations;
 use super::{Collector, PROTOBUF};
 use crate::kit::verdicts::{Facts, assert_kept};
-use crate::kit::{Desk, causet};
+use crate::kit::{Desk, attributes, causet, otlp_line};
+use serde_json::json;
 use std::io::read_to_string;
 use std::process::Stdio;
 
@@ -35,19 +36,24 @@ fn until_timeout(run: &str, has_store: bool) -> Ending {
     let (_, requests) = runs().into_iter().find(|(name, _)| *name == run).expect(run);
     let (model, _) = run.split_once(' ').unwrap();
 
+    let store = || has_store.then(|| Desk::vacant("store"));
+    timed(&format!("--max-delay 1h --model {model}"), store, PROTOBUF, &requests)
+}
+
+fn timed(options: &str, store: impl Fn() -> Option<Desk>, headers: &str, requests: &[Vec<u8>]) -> Ending {
     // On a busy machine, the time may run out before the requests arrive.
     for timeout in ["1s", "4s", "20s"] {
-        let store = Desk::vacant("store");
-        let mut command = causet(&format!("collect --max-delay 1h --property linearizable --model {model}"));
+        let store = store();
+        let mut command = causet(&format!("collect --property linearizable {options}"));
         command.args(["--timeout", timeout]).stdout(Stdio::piped());
-        if has_store {
-            command.arg("--store").arg(&store);
+        if let Some(store) = &store {
+            command.arg("--store").arg(store);
         }
 
         let mut collector = Collector::run(command);
         if requests
             .iter()
-            .all(|request| matches!(collector.post("/v1/traces", PROTOBUF, request), Some((200 | 400, ..))))
+            .all(|request| matches!(collector.post("/v1/traces", headers, request), Some((200 | 400, ..))))
         {
             let notes = read_to_string(&mut collector.notes).unwrap();
             let printed = read_to_string(collector.process.stdout.take().unwrap()).unwrap() + &notes;
@@ -75,6 +81,42 @@ fn what_is_left_is_checked_in_the_end_or_counted() {
         let Ending { code, printed } = until_timeout(run, false);
         assert!(code == expected && printed.contains(text), "{run}: exit {code}\n{printed}");
         assert_eq!(printed.contains("not checked live"), code == 3, "{run}: {printed}");
+    }
+}
+
+#[test]
+fn a_run_fails_if_only_a_long_silence_excuses_its_lost_write() {
+    let cases = "testdata/field/deployments";
+    let for_a_minute = std::fs::read_to_string(format!("{cases}/client-silent-for-a-minute.json")).unwrap();
+    let for_ten_seconds = for_a_minute.replace("\"1790000000", "\"1790000050");
+
+    // Without a key that holds, the run would fail for lack of any verdict.
+    let command = |id: u64, text: &str, output: &str| {
+        let start = 1_790_000_061_000_000_017 + 5_003 * id;
+        let pairs = [("db.system", json!("redis")), ("db.statement", json!(text)), ("causet.op.output", json!(output))];
+        json!({
+            "traceId": format!("{id:032x}"),
+            "spanId": format!("{id:016x}"),
+            "name": &text[..3],
+            "kind": 3,
+            "startTimeUnixNano": start.to_string(),
+            "endTimeUnixNano": (start + 1_001).to_string(),
+            "attributes": attributes(&pairs),
+        })
+    };
+    let healthy =
+        otlp_line(&[("service.name", json!("till"))], &[command(1, "DEL cart", "0"), command(2, "GET cart", "null")]);
+
+    // With the first delay the live check judges the read, and with the second the final check.
+    for delay in ["100ms", "1h"] {
+        for (spans, expected) in [(&for_a_minute, 3), (&for_ten_seconds, 0)] {
+            let options = format!("--max-delay {delay} --model kv --config {cases}/redis-rules.toml");
+            let requests = [spans, &healthy].map(|request| request.clone().into_bytes());
+            let Ending { code, printed } = timed(&options, || None, "content-type: application/json\r\n", &requests);
+
+            assert!(printed.contains("b recorded no end") && printed.contains("lost write to"), "{printed}");
+            assert_eq!(code, expected, "{delay}: {printed}");
+        }
     }
 }
 

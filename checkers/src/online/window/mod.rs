@@ -316,7 +316,8 @@ impl Window {
         match judgment {
             Judgment::Holds(_) => self.close_valid(judging),
             Judgment::Undecided(report, reason) => {
-                judging.counts.skewed += u64::from(report.is_some_and(|it| judging.reporter.suspects_skew(&it)));
+                let suspicion = report.and_then(|report| judging.reporter.suspicion(&report));
+                judging.counts.suspicion = judging.counts.suspicion.or(suspicion);
                 judging.counts.undecided += 1;
                 judging.events.extend(reason.map(MonitorEvent::Error));
                 self.close_undecided(judging);

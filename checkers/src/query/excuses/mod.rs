@@ -147,8 +147,15 @@ struct Acquittal {
     cause: Cause,
     /// The place of the excuse in the list.
     rank: usize,
-    /// The counterexample and its mark, if the excuse keeps it.
-    kept: Option<Box<(Counterexample, Because)>>,
+    kept: Option<Box<Suspicion>>,
+}
+
+/// A counterexample that stays in the outcome although a gap explains it.
+struct Suspicion {
+    example: Counterexample,
+    mark: Because,
+    /// Whether its key also has a counterexample that is not kept. The key is then unknown even if this one is accepted.
+    is_beside_other: bool,
 }
 
 impl Acquittal {
@@ -189,7 +196,10 @@ impl Hearing<'_, '_> {
                     let is_kept = excuse.keeps_counterexample();
                     return Err(match undecided {
                         Some(undecided) if is_kept => undecided,
-                        _ => Acquittal { gap, cause, rank, kept: is_kept.then(|| Box::new((example, mark))) },
+                        _ => {
+                            let kept = is_kept.then(|| Box::new(Suspicion { example, mark, is_beside_other: false }));
+                            Acquittal { gap, cause, rank, kept }
+                        }
                     });
                 }
             }
@@ -213,12 +223,14 @@ pub(super) fn weigh(
     let mut marks = Vec::new();
     let mut acquittals = Vec::new();
     let mut excused = Vec::new();
+    let mut also_unknown = Vec::new();
     for example in examples {
         let first = hearing.ask_all(example.clone(), Period::default());
         match first.or_else(|acquittal| rest::unexplained(&hearing, &example.partition, acquittal)) {
             Ok(unexplained) => standing.push(unexplained),
             Err(Acquittal { kept: Some(kept), .. }) => {
-                let (suspect, mark) = *kept;
+                let Suspicion { example: suspect, mark, is_beside_other } = *kept;
+                also_unknown.extend(is_beside_other.then(|| suspect.partition.clone()));
                 marks.push((suspect.partition.clone(), mark));
                 standing.push(suspect);
             }
@@ -242,6 +254,7 @@ pub(super) fn weigh(
             outcome.unknown.extend(outcome.violated.extract_if(.., |key| excused.binary_search(key).is_ok()));
         }
     }
+    outcome.unknown.append(&mut also_unknown);
     outcome.unknown.sort();
 
     let mut outcome = conclude(outcome);

@@ -1,6 +1,6 @@
 //! Checks a key before and after a gap that has explained one of its violations. After each gap, it starts in an unknown state.
 
-use super::{Acquittal, Gap, Hearing, is_memoryless};
+use super::{Acquittal, Gap, Hearing, Suspicion, is_memoryless};
 use crate::history::{OPEN, Period, Recording, Status, Value};
 use crate::query::Query;
 use crate::query::partial::{extended, renumber};
@@ -25,16 +25,24 @@ pub(super) fn unexplained(
 
     let gap = first.gap;
     let indices = hearing.check.operations_on(key);
-    let mut rest = Rest { hearing, key, indices, steps_back: 0, undecided: 0, is_cut_short: false, kept: None };
+    let mut rest = Rest {
+        hearing,
+        key,
+        indices,
+        steps_back: 0,
+        undecided: 0,
+        is_cut_short: false,
+        kept: None,
+        has_dropped: false,
+    };
     if let Some(example) = rest.before(None, gap.from).or_else(|| rest.after(gap.until)) {
         return Ok(example);
     }
 
     // A gap elsewhere on the key must not hide a counterexample that stays in the report.
-    let mut acquittal = match rest.kept {
-        Some(kept) if first.kept.is_none() => kept,
-        _ => first,
-    };
+    let mut acquittal = first;
+    let is_beside_other = rest.has_dropped || acquittal.kept.is_none();
+    acquittal.kept = acquittal.kept.or(rest.kept).map(|kept| Box::new(Suspicion { is_beside_other, ..*kept }));
     if rest.is_cut_short && !acquittal.is_undecided() {
         acquittal.cause.detail += "; the search for other violations of the key reached its limit";
     }
@@ -48,8 +56,10 @@ struct Rest<'r, 'h> {
     steps_back: usize,
     undecided: usize,
     is_cut_short: bool,
-    /// The first acquittal that keeps its counterexample.
-    kept: Option<Acquittal>,
+    /// The first counterexample that an excuse keeps.
+    kept: Option<Box<Suspicion>>,
+    /// Whether an excuse has dropped another one.
+    has_dropped: bool,
 }
 
 impl Rest<'_, '_> {
@@ -127,11 +137,12 @@ impl Rest<'_, '_> {
 
     fn note(&mut self, acquittal: Acquittal) -> Gap {
         let gap = acquittal.gap;
+        self.has_dropped |= acquittal.kept.is_none();
         if acquittal.is_undecided() {
             self.undecided += 1;
             self.is_cut_short = true;
-        } else if acquittal.kept.is_some() {
-            self.kept.get_or_insert(acquittal);
+        } else if self.kept.is_none() {
+            self.kept = acquittal.kept;
         }
         gap
     }

@@ -5,7 +5,7 @@ use super::linked::LinkedTrace;
 use super::nodes::Nodes;
 use crate::calls::{Failures, Family, raised_at};
 use crate::latency::{TracePath, self_times};
-use crate::outcome::{CallChange, ExceptionGroup, Exhibits, Glance, Pairs, Report, ShownSpan, ShownTrace};
+use crate::outcome::{Answer, CallChange, ExceptionGroup, Exhibits, Glance, Pairs, Report, ShownSpan, ShownTrace};
 use crate::private::Privacy;
 use crate::store::{Any, Rows, SpanStore, StoredSpan};
 use causet_checkers::order::Sort;
@@ -85,8 +85,11 @@ fn named(store: &SpanStore, report: &Report, glance: &Glance) -> (Vec<(usize, &'
     wanted.extend(analysis.trace.iter().map(|trace| (&*trace.trace_id, "", "selected")));
     let steps = report.why.iter().flat_map(|why| &why.steps);
     wanted.extend(steps.filter_map(|step| Some((step.trace_id.as_deref()?, step.span_id.as_deref()?, "explanation"))));
-    let operations = report.results.iter().flat_map(|result| &result.counterexamples).flat_map(|one| &one.operations);
-    wanted.extend(operations.filter_map(|operation| Some(("", operation.span_id.as_deref()?, "violation"))));
+    for result in &report.results {
+        let reason = if result.answer == Answer::Violated { "violation" } else { "counterexample" };
+        let operations = result.counterexamples.iter().flat_map(|example| &example.operations);
+        wanted.extend(operations.filter_map(|operation| Some(("", operation.span_id.as_deref()?, reason))));
+    }
     let causes = analysis.root_causes.iter().flat_map(|cause| &cause.exemplars).map(|span| (span, "cause"));
     let expectations = report.gate.iter().flat_map(|gate| &gate.expectations).flat_map(|each| &each.exemplars);
     let changes = report.diff.iter().chain(&analysis.changes).flat_map(|changes| &changes.calls);

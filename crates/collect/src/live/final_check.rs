@@ -3,10 +3,10 @@
 //! The live check omits the first and the last operations of a run, which in a short one are all. The spans for this check are
 //! kept in memory, because there may be no store, and a store may also have those of earlier runs.
 
+use super::reports::why_unknown;
 use causet_checkers::history::Loss;
-use causet_checkers::history::commands::SKEW_SUSPECTED;
 use causet_pipeline::{CheckOptions, Context};
-use causet_report::outcome::{Answer, CheckResult, Report};
+use causet_report::outcome::{Answer, Report};
 use causet_traces::private::Privacy;
 use causet_traces::store::{SpanStore, StoreBuilder};
 use std::fmt;
@@ -23,8 +23,8 @@ pub(super) enum Undecided {
     SeveralInstances,
     /// It found a violation, which spans from before or after the run may explain.
     CutOff,
-    /// It found a violation, which clock skew may explain.
-    Skew,
+    /// It found a violation, which only clock skew or the long silence of a client may explain.
+    Suspected(String),
     /// The checker's reason.
     Unknown(String),
 }
@@ -103,11 +103,11 @@ impl FinalCheck {
             return Ok(FinalVerdict::Holds);
         }
 
-        if results.iter().any(CheckResult::suspects_skew) {
-            return Err(Undecided::Skew);
+        if let Some(suspect) = results.iter().find(|result| result.suspicion().is_some()) {
+            return Err(Undecided::Suspected(why_unknown(suspect)));
         }
 
-        let causes = results.into_iter().filter_map(|result| Some(result.cause?.detail));
+        let causes = results.iter().filter(|result| result.cause.is_some()).map(why_unknown);
         let reason = errors.into_iter().map(|error| error.message).chain(causes).next();
         Err(Undecided::Unknown(reason.unwrap_or_else(|| "no operation has a result to check".to_owned())))
     }
@@ -116,12 +116,11 @@ impl FinalCheck {
 impl fmt::Display for Undecided {
     fn fmt(&self, to: &mut fmt::Formatter<'_>) -> fmt::Result {
         match self {
-            Self::Skew => to.write_str(SKEW_SUSPECTED),
             Self::TooManySpans => write!(to, "the run has more than {} MiB of spans", MAX_KEPT_BYTES >> 20),
             Self::MissedSpans => to.write_str("some spans were refused or arrived too fast"),
             Self::SeveralInstances => to.write_str("other instances have a part of the spans"),
             Self::CutOff => to.write_str("they show a violation, unless spans from before or after the run explain it"),
-            Self::Unknown(reason) => to.write_str(reason),
+            Self::Suspected(reason) | Self::Unknown(reason) => to.write_str(reason),
         }
     }
 }

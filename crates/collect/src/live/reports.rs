@@ -17,6 +17,15 @@ const BEFORE_COUNTEREXAMPLE: &str = "; the counterexample: ";
 /// Makes reports like those of `causet check`.
 pub(super) struct Reports(pub CheckOptions);
 
+/// The cause of an unknown verdict, with the counterexample that a silent client excuses.
+pub(super) fn why_unknown(result: &CheckResult) -> String {
+    let cause = result.cause.as_ref().map_or("unknown", |cause| &cause.detail);
+    match result.counterexamples.iter().find(|example| !example.suspects_skew()) {
+        Some(example) => format!("{cause}{BEFORE_COUNTEREXAMPLE}{}", example.conclusion().text),
+        None => cause.to_owned(),
+    }
+}
+
 /// The part of a message that is the same for all keys with its cause.
 pub(super) fn without_counterexample(message: &str) -> &str {
     message.split_once(BEFORE_COUNTEREXAMPLE).map_or(message, |(cause, _)| cause)
@@ -57,17 +66,11 @@ impl Reporter for Reports {
     fn undecided(&self, report: &Report) -> Option<String> {
         let mut unknown = report.results.iter().filter(|result| result.answer == Answer::Unknown);
         let result = unknown.find(|result| result.cause.as_ref().is_none_or(|cause| cause.kind != UNKNOWN_VALUE))?;
-
-        let cause = result.cause.as_ref().map_or("unknown", |cause| &cause.detail);
-        let mut message = format!("no verdict on a key: {cause}");
-        if let Some(example) = result.counterexamples.first().filter(|example| !example.suspects_skew()) {
-            message = format!("{message}{BEFORE_COUNTEREXAMPLE}{}", example.conclusion().text);
-        }
-        Some(message)
+        Some(format!("no verdict on a key: {}", why_unknown(result)))
     }
 
-    fn suspects_skew(&self, report: &Report) -> bool {
-        report.results.iter().any(CheckResult::suspects_skew)
+    fn suspicion(&self, report: &Report) -> Option<&'static str> {
+        report.results.iter().find_map(CheckResult::suspicion)
     }
 
     fn has_exact_clocks(&self) -> bool {

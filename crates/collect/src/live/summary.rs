@@ -2,7 +2,6 @@
 
 use super::final_check::Undecided;
 use crate::counters::is_violation;
-use causet_checkers::history::commands::SKEW_SUSPECTED;
 use causet_checkers::online::MonitorCounts;
 use causet_report::outcome::{Coverage, Judge, OmissionEffect, Report};
 use causet_report::units::counted;
@@ -65,7 +64,7 @@ impl CheckSummary {
         self.counts.tested += left;
         self.settled_until = None;
         self.counts.undecided = 0;
-        self.counts.skewed = 0;
+        self.counts.suspicion = None;
         self.counts.forgotten = 0;
     }
 
@@ -98,10 +97,10 @@ impl CheckSummary {
         self.counts.checked == 0 && self.left() + self.unsettled + self.missing + self.weak > 0
     }
 
-    /// Whether there was a violation unless clocks differ.
+    /// Whether there was a violation that only clock skew or the long silence of a client may explain.
     #[doc(hidden)]
-    pub fn suspects_skew(&self) -> bool {
-        self.counts.skewed > 0 || matches!(&self.undecided, Some(Undecided::Skew))
+    pub fn has_suspicion(&self) -> bool {
+        self.counts.suspicion.is_some() || matches!(&self.undecided, Some(Undecided::Suspected(_)))
     }
 
     #[doc(hidden)]
@@ -139,8 +138,8 @@ impl CheckSummary {
             coverage.name(self.unfinished, "client", "recorded no end");
         });
         coverage.name(self.unselected, "call", "on keys that are not selected");
-        if self.suspects_skew() {
-            coverage.note(SKEW_SUSPECTED, OmissionEffect::Unknown);
+        if let Some(suspicion) = counts.suspicion {
+            coverage.note(suspicion, OmissionEffect::Unknown);
         }
         if counts.checked > 0 && counts.tested == 0 {
             coverage.note("no result could have been wrong", OmissionEffect::Unknown);
@@ -170,7 +169,7 @@ impl CheckSummary {
             coverage.stress(|coverage| coverage.note("the traces are sampled", OmissionEffect::Named));
         }
         if let Some(reason) = &self.undecided {
-            let is_suspect = matches!(reason, Undecided::CutOff | Undecided::Skew | Undecided::Unknown(_));
+            let is_suspect = matches!(reason, Undecided::CutOff | Undecided::Suspected(_) | Undecided::Unknown(_));
             let effect = if is_suspect { OmissionEffect::Unknown } else { OmissionEffect::Named };
             coverage.stress(|coverage| coverage.note(reason.to_string(), effect));
         }

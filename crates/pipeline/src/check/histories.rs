@@ -6,7 +6,8 @@ use super::merge::{SingleClients, runs_backwards};
 use super::promises::{levels_of, with_promises_of};
 use super::redact::redacted;
 use super::request::{CheckOptions, CheckRequest, Source, known_as};
-use super::results::{STRONGEST, add_hidden_anomalies, explain, has_nothing_for, judge, show_despite_silence};
+use super::results::{STRONGEST, add_hidden_anomalies, explain, has_nothing_for, judge};
+use super::silence::SilenceCheck;
 use super::suggest::renamed;
 use super::unread::{deny_untested, obstacle};
 use super::why::{Checked, Surroundings};
@@ -25,6 +26,7 @@ use causet_report::outcome::{
     Answer, CheckResult, Circumstances, InputAccount, InputError, RemarkKind, Report, Unknown, UnreadField,
 };
 use causet_why::CheckedAs;
+use std::collections::BTreeSet;
 use std::path::Path;
 
 pub(crate) const RUNS_BACKWARDS: &str =
@@ -379,8 +381,11 @@ impl CheckOptions {
         let prepared = prepared.and_then(Result::ok).filter(|_| cause.is_none());
         self.explain(session, (&checked, prepared.as_ref()), source, context, report);
         if cause.is_none() && session.is_none() {
-            let about = self.circumstances(source);
-            show_despite_silence(&mut report.results[first_result..], history, (&query, &order), &about, source);
+            let check =
+                SilenceCheck { history, query: &query, order: &order, about: self.circumstances(source), source };
+            let results = report.results[first_result..].iter_mut();
+            let warnings: BTreeSet<String> = results.filter_map(|result| check.show_excused(result)).collect();
+            report.remark(source.input, RemarkKind::Warning, warnings);
         }
     }
 

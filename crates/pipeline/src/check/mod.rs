@@ -19,6 +19,7 @@ mod redact;
 pub(super) mod replays;
 pub(super) mod request;
 pub(super) mod results;
+mod silence;
 pub(super) mod spans;
 pub(super) mod suggest;
 pub(super) mod unread;

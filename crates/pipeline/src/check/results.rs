@@ -9,7 +9,7 @@ use crate::Context;
 use causet_checkers::budget::Budget;
 use causet_checkers::history::History;
 use causet_checkers::properties::{Standing, overall};
-use causet_checkers::verdict::{CauseKind, Verdict};
+use causet_checkers::verdict::Verdict;
 use causet_checkers::{Outcome, Prepared, Query, QueryError, models, prepare, properties};
 use causet_formats::HistoryMapping;
 use causet_platform::external::ModelProgram;
@@ -25,7 +25,7 @@ pub(crate) const STRONGEST: &str = "strongest";
 const LEVEL_STEPS: u64 = 30_000_000;
 
 impl KnownOrder {
-    fn check(&self, prepared: &Prepared<'_>, property: &str) -> Result<Outcome, QueryError> {
+    pub(super) fn check(&self, prepared: &Prepared<'_>, property: &str) -> Result<Outcome, QueryError> {
         match self {
             Self::Times(clocks) => prepared.check_with_clocks(property, clocks),
             Self::Causal(order) => prepared.check_in_order(property, order),
@@ -104,37 +104,6 @@ pub(super) fn add_hidden_anomalies(
     })
 }
 
-/// Gives each unknown result the counterexamples that stand if the clients that fell silent had ended.
-pub(super) fn show_despite_silence(
-    results: &mut [CheckResult],
-    history: &History,
-    (query, order): (&Query<'_>, &KnownOrder),
-    about: &Circumstances<'_>,
-    source: &Source<'_>,
-) {
-    let is_excused = |result: &CheckResult| {
-        let lacks_data = result.cause.as_ref().is_some_and(|cause| cause.kind == CauseKind::MissingData.id());
-        lacks_data && result.counterexamples.is_empty() && result.property != STRONGEST
-    };
-    if !results.iter().any(is_excused) || !history.recording().losses.iter().any(|loss| loss.is_silence) {
-        return;
-    }
-
-    let mut recording = history.recording().clone();
-    recording.losses.retain(|loss| !loss.is_silence);
-    let history = history.clone().recorded(recording);
-    let Ok(prepared) = prepare(&history, query).map(Prepared::for_report) else { return };
-
-    for result in results.iter_mut().filter(|result| is_excused(result)) {
-        let Ok(outcome) = order.check(&prepared, &result.property) else { continue };
-        let about = Circumstances { property: outcome.property, ..about.clone() };
-        let if_ended = result_of(&history, &outcome, &about, source, 0.0);
-        if if_ended.answer == Answer::Violated {
-            result.counterexamples = if_ended.counterexamples;
-        }
-    }
-}
-
 fn level_answer(standing: &Standing) -> LevelAnswer {
     LevelAnswer {
         level: standing.level.to_owned(),
@@ -165,7 +134,7 @@ fn unless_silent(result: &mut CheckResult) {
     }
 }
 
-fn result_of(
+pub(super) fn result_of(
     history: &History,
     outcome: &Outcome,
     about: &Circumstances<'_>,

@@ -6,7 +6,7 @@
 use super::fault::FaultWindow;
 use super::{Answer, FaultDuring, OperationValue, Place, Unknown, fingerprint};
 use causet_checkers::explain::{description, etcd_words};
-use causet_checkers::history::commands::{SKEW_STEP, SKEW_SUSPECTED};
+use causet_checkers::history::commands::{SILENCE_STEP, SILENCE_SUSPECTED, SKEW_STEP, SKEW_SUSPECTED};
 use causet_checkers::history::{History, OPEN, Status, Value};
 use causet_checkers::isolation::transaction_words;
 use causet_checkers::order::Sort;
@@ -111,6 +111,14 @@ impl CheckResult {
     #[doc(hidden)]
     pub fn suspects_skew(&self) -> bool {
         !self.counterexamples.is_empty() && self.counterexamples.iter().all(Violation::suspects_skew)
+    }
+
+    /// If it is unknown only because of a gap of which the recording shows no sign: what that gap would be.
+    #[doc(hidden)]
+    pub fn suspicion(&self) -> Option<&'static str> {
+        let mut steps = self.counterexamples.iter().flat_map(|example| &example.because);
+        let silence = steps.any(|step| step.kind == SILENCE_STEP).then_some(SILENCE_SUSPECTED);
+        silence.or(self.suspects_skew().then_some(SKEW_SUSPECTED))
     }
 
     /// Whether it is violated if the clocks are right. That decides which jobs it fails.
@@ -403,7 +411,8 @@ impl CheckResult {
         if result.suspects_skew() {
             result.answer = Answer::Unknown;
             result.cause = Some(Unknown::new("missing-data", SKEW_SUSPECTED));
-            result.undecided_keys.extend(result.counterexamples.iter().filter_map(|example| example.partition.clone()));
+            let suspected = result.counterexamples.iter().filter_map(|example| example.partition.clone());
+            result.undecided_keys.extend(suspected.filter(|key| !about.undecided.contains(key)));
         }
         result
     }

@@ -13,13 +13,12 @@ use super::extraction::nanos;
 use crate::causal::resolution::Resolutions;
 use crate::semconv::REDIS_MARK;
 use crate::store::{Any, SpanStore, StoredSpan, Sym};
+use causet_checkers::history::commands::MAX_UNEXPORTED_NANOS;
 use causet_checkers::history::{Loss, OPEN};
 use causet_checkers::models::Options;
 use std::collections::BTreeMap;
 use std::sync::Arc;
 
-/// How long after the last span of its process a missing command is given up: the default batch interval and export timeout of the SDKs.
-const MAX_UNEXPORTED_NANOS: i64 = 35_000_000_000;
 /// Beyond so many runs of consecutive commands, the oldest gaps of a process are merged.
 const MAX_RUNS: usize = 256;
 /// Beyond so many processes, a stream forgets the one whose losses end first.

@@ -364,7 +364,7 @@ fn serve(args: &Arguments, global: &Global, loaded: Option<&Loaded>) -> Result<u
             .zip(&collector.options.checks)
             .filter(|(_, check)| is_test && check.fail_on != crate::config::FailOn::Never);
         let counting: Vec<_> = counting.map(|(summary, _)| summary).collect();
-        let has_verdicts = !counting.iter().any(|summary| summary.has_no_verdict() || summary.suspects_skew());
+        let has_verdicts = !counting.iter().any(|summary| summary.has_no_verdict() || summary.has_suspicion());
         let shown = if counting.is_empty() {
             summaries.iter().filter(|it| it.has_operations()).collect()
         } else {
