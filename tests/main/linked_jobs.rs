@@ -288,6 +288,13 @@ fn the_jobs_that_a_service_sends_to_itself_dilute_no_limit_on_its_calls() {
     }
     desk.expect(r#"latency.p50("api") < "100ms""#).exits(0);
     desk.expect(r#"errors.rate("api") < 25%"#).exits(0);
+
+    // Of jobs that send each other, none is the request.
+    let first = job(1, &much_later(), 10 * MS);
+    let second = job(2, &first, 10 * MS);
+    let circle = recorded(&[Sketch { links: Vec::new(), ..first }.linked_to(&second), second]);
+    circle.expect(r#"latency.mean("worker") < "100ms""#).exits(0);
+    circle.expect(r#"latency.mean("worker") < "10ms""#).exits(1);
 }
 
 #[test]

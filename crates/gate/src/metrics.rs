@@ -145,13 +145,14 @@ fn latency(name: &str, numbers: &Numbers, facts: &Facts, is_of_all: bool) -> Mea
         |durations: &[(f64, f64)]| range(name, durations, numbers.count.unseen, [0.0, u64::MAX as f64], facts);
     let with_polls = |durations: &[(f64, f64)]| highest_with(name, durations, numbers.polls.clone());
     let requests = &numbers.ascending;
+    let has_both = !requests.is_empty() && !numbers.jobs.is_empty();
     Measured {
         value: Some(statistic(name, &durations)),
         range: possible(&durations),
         exemplars,
         of: counted(numbers.count.all as u64, what),
         if_mistaken: is_of_all.then(|| with_polls(&durations)),
-        without_jobs: (!numbers.jobs.is_empty()).then(|| with_polls(requests).max(possible(requests).1)),
+        without_jobs: has_both.then(|| with_polls(requests).max(possible(requests).1)),
     }
 }
 

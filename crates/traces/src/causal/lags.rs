@@ -38,8 +38,8 @@ impl LagEvidence {
 
     /// The lags, which also follow along the synchronous `calls`.
     pub fn lags(&self, calls: &ClockEvidence) -> ClockLags {
-        let bounds =
-            Some(chained(&self.0)).filter(|bounds| !is_contradictory(bounds)).unwrap_or_else(|| self.0.clone());
+        let chained_bounds = chained(&self.0);
+        let bounds = if is_contradictory(&chained_bounds) { self.0.clone() } else { chained_bounds };
         if self.0.values().all(|lead| *lead >= 0) {
             return ClockLags { bounds, ..ClockLags::default() };
         }
