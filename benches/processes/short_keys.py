@@ -1,6 +1,6 @@
 """The peak memory of a collector whose live check sees many short-lived Redis keys, beside one without a check.
 
-Both get the same requests in one run. It exits with 1 if the check needs more than its limit, or leaves operations unchecked.
+Both get the same requests in one run. It exits with 1 if the check exceeds its limit, or leaves operations unchecked.
 """
 
 import re

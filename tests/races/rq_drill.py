@@ -1,10 +1,11 @@
-"""A failover drill with an RQ worker. Its children must record their end, or their silence would excuse the lost writes."""
+"""A failover drill with an RQ worker. Its children must record their end, or their silence excuses lost writes."""
 
 import os
 import re
 import subprocess
 import sys
 import time
+from collections.abc import Callable, Iterator
 from contextlib import contextmanager
 from pathlib import Path
 from urllib.parse import urlparse
@@ -20,7 +21,7 @@ MAX_DELAY_SECONDS = 3
 APPLICATION = Path(__file__).with_name("apps") / "rq_carts.py"
 
 
-def until(condition):
+def until(condition: Callable[[], bool]) -> None:
     deadline = time.monotonic() + TIMEOUT_SECONDS
     while not condition():
         assert time.monotonic() < deadline
@@ -28,7 +29,7 @@ def until(condition):
 
 
 @contextmanager
-def collector():
+def collector() -> Iterator[str]:
     port = free_port()
     ports = [f"--listen=http={HOST}:{port}", f"--listen=grpc={HOST}:0", f"--listen=page={HOST}:0"]
     command = [CAUSET, "collect", "--store=store", f"--max-delay={MAX_DELAY_SECONDS}s", *CHECK, *ports]
@@ -42,11 +43,11 @@ def collector():
             process.terminate()
 
 
-def drill(*, loses_writes, environment):
-    """Writes two versions of each cart, fails over, and reads them. Returns the output of `check`, with its exit code."""
+def drill(*, loses_writes: bool, environment: dict[str, str]) -> subprocess.CompletedProcess[str]:
+    """Writes two versions of each cart, fails over, and reads them. Returns how `check` ended."""
     with redis_server("--repl-diskless-sync-delay", "0") as url, collector() as endpoint:
 
-        def application(*arguments):
+        def application(*arguments: str) -> None:
             variables = os.environ | environment | {"OTEL_EXPORTER_OTLP_ENDPOINT": endpoint}
             subprocess.run([sys.executable, APPLICATION, url, *arguments], env=variables, check=True, timeout=60)
 
@@ -54,7 +55,7 @@ def drill(*, loses_writes, environment):
         with redis_server("--replicaof", HOST, str(port)) as replica_url:
             primary, replica = redis.from_url(url), redis.from_url(replica_url)
 
-            def catch_up(version):
+            def catch_up(version: bytes) -> None:
                 until(lambda: replica.mget("cart:0", "cart:1", "cart:2") == [version] * 3)
                 replica.execute_command("REPLICAOF", "NO", "ONE")
 
@@ -74,16 +75,16 @@ def drill(*, loses_writes, environment):
 
 
 @pytest.fixture(autouse=True)
-def configured(tmp_path, monkeypatch):
+def configured(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:
     monkeypatch.chdir(tmp_path)
     Path("causet.toml").write_text('[extract]\nrule-sets = ["database"]\n')
 
 
-def announced_violations():
+def announced_violations() -> list[str]:
     return re.findall(r"^violated .*?(cart:\d)", Path("live.txt").read_text(), re.MULTILINE)
 
 
-def test_lost_writes_are_violations():
+def test_lost_writes_are_violations() -> None:
     stored = drill(loses_writes=True, environment={})
     assert stored.returncode == 1, stored.stdout
     assert "cart:0" in stored.stdout
@@ -91,7 +92,7 @@ def test_lost_writes_are_violations():
     assert announced_violations(), Path("live.txt").read_text()
 
 
-def test_a_clean_failover_is_no_violation():
+def test_a_clean_failover_is_no_violation() -> None:
     stored = drill(loses_writes=False, environment={})
     assert stored.returncode in (0, 3), stored.stdout
     assert "violat" not in stored.stdout
@@ -99,7 +100,7 @@ def test_a_clean_failover_is_no_violation():
     assert not announced_violations()
 
 
-def test_children_that_are_killed_make_it_unknown():
+def test_children_that_are_killed_make_it_unknown() -> None:
     stored = drill(loses_writes=True, environment={"KILL_JOBS": "1"})
     assert stored.returncode == 3, stored.stdout
     for part in ["recorded no end", "`silence`", "cart:0"]:

@@ -4,14 +4,13 @@ import os
 import signal
 import sys
 
+import causet
 import redis
 import rq
 from opentelemetry.exporter.otlp.proto.http.trace_exporter import OTLPSpanExporter
 from opentelemetry.instrumentation.redis import RedisInstrumentor
 from opentelemetry.sdk.trace import TracerProvider
 from opentelemetry.sdk.trace.export import BatchSpanProcessor
-
-import causet
 
 CARTS = [f"cart:{number}" for number in range(3)]
 
