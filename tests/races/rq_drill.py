@@ -71,7 +71,11 @@ def drill(*, loses_writes: bool, environment: dict[str, str]) -> subprocess.Comp
             replica.config_set("port", port)
             application("read")
 
-    return subprocess.run([CAUSET, "check", "store", *CHECK], capture_output=True, text=True, check=False)
+    return check_store()
+
+
+def check_store(*options: str) -> subprocess.CompletedProcess[str]:
+    return subprocess.run([CAUSET, "check", "store", *CHECK, *options], capture_output=True, text=True, check=False)
 
 
 @pytest.fixture(autouse=True)
@@ -94,10 +98,14 @@ def test_lost_writes_are_violations() -> None:
 
 def test_a_clean_failover_is_no_violation() -> None:
     stored = drill(loses_writes=False, environment={})
-    assert stored.returncode in (0, 3), stored.stdout
-    assert "violat" not in stored.stdout
-    assert "no operation was decided" not in Path("live.txt").read_text()
+    assert re.search(r"covered: [1-9]\d* operations checked", Path("live.txt").read_text())
     assert not announced_violations()
+
+    # RQ keeps its jobs in sets and hashes, which only `--lenient` lets pass.
+    assert stored.returncode == 3, stored.stdout
+    assert "violat" not in stored.stdout
+    lenient = check_store("--lenient")
+    assert lenient.returncode == 0, lenient.stdout
 
 
 def test_children_that_are_killed_make_it_unknown() -> None:

@@ -1,5 +1,6 @@
 //! The traces that only continue another one. As further requests, they would dilute a percentile or an error rate.
 
+use super::tally::Role;
 use causet_checkers::order::Sort;
 use causet_traces::calls::{Call, Family};
 use causet_traces::store::{SpanStore, StoredSpan};
@@ -38,7 +39,18 @@ impl JobTraces {
         Self(calls.filter(is_own_job).map(StoredSpan::index).collect())
     }
 
-    pub(super) fn contain(&self, span: StoredSpan<'_>) -> bool {
+    pub(super) fn contains(&self, span: StoredSpan<'_>) -> bool {
         self.0.contains(&span.index())
+    }
+
+    /// `serving` is by trace: whether it serves a call or message.
+    pub(super) fn role_of(&self, span: StoredSpan<'_>, serving: &[bool]) -> Role {
+        if self.contains(span) {
+            Role::Job
+        } else if serving[span.trace()] {
+            Role::Request
+        } else {
+            Role::Unserved
+        }
     }
 }

@@ -150,14 +150,15 @@ fn calls(
     }
 
     let calls = spans.iter().map(|&span| store.span(span));
-    let jobs = match condition {
-        _ if whole => JobTraces::among(store, family, calls.filter(|span| span.is_timed())),
-        _ if is_of_services => JobTraces::within_services(family, calls),
-        Condition::Named(Name::Service(_)) => JobTraces::within_services(family, calls),
-        _ => JobTraces::default(),
+    let jobs = if whole {
+        JobTraces::among(store, family, calls.filter(|span| span.is_timed()))
+    } else if is_of_services || matches!(condition, Condition::Named(Name::Service(_))) {
+        JobTraces::within_services(family, calls)
+    } else {
+        JobTraces::default()
     };
     if !name.starts_with("latency") {
-        return errors(name, (&spans, &jobs), (is_of_services, unseen), subject, undecided);
+        return errors(name, &spans, &jobs, (is_of_services, unseen), subject, undecided);
     }
 
     unseen += subject.count_open(spans.iter().map(|&span| store.span(span)).filter(|span| !span.is_timed()));
@@ -176,7 +177,7 @@ fn whole_traces(limit: &Limit, condition: Option<&Condition>, subject: &Observed
     let is_chosen = |root: &StoredSpan<'_>| condition.map_or(!polls[root.trace()], |of| of.meets(store, *root));
     let mut roots: Vec<_> = family.requests(store).filter(is_chosen).collect();
     let jobs = JobTraces::among(store, family, roots.iter().copied());
-    roots.retain(|root| !jobs.contain(*root));
+    roots.retain(|root| !jobs.contains(*root));
 
     let is_open = |root: &StoredSpan<'_>| durations[root.trace()].is_open;
     let unseen = subject.unseen(condition.unwrap_or(&Condition::All(Vec::new())))
@@ -205,7 +206,7 @@ fn numbers(
     let examples = Examples::worst(store, slowest().filter(|(ns, _)| !limit.operator.holds(*ns, limit.number)));
     let ascending = |is_job: bool| {
         let spans = slowest().rev().map(|(ns, span)| (ns, store.span(span)));
-        spans.filter(|(_, span)| jobs.contain(*span) == is_job).map(|(ns, span)| (ns, sampling.weight(span))).collect()
+        spans.filter(|(_, span)| jobs.contains(*span) == is_job).map(|(ns, span)| (ns, sampling.weight(span))).collect()
     };
     Numbers {
         count: Count { all: durations.len(), found: 0, unseen, examples },
@@ -221,7 +222,8 @@ fn numbers(
 /// For `errors.…` of some calls, beside which there may be `unseen` ones.
 fn errors(
     name: &str,
-    (calls, jobs): (&[usize], &JobTraces),
+    calls: &[usize],
+    jobs: &JobTraces,
     (is_of_services, unseen): (bool, usize),
     subject: &Observed<'_>,
     undecided: &mut Vec<usize>,
@@ -249,18 +251,12 @@ fn errors(
         let weight = sampling.weight(span);
         rate.all += weight;
         if failed.binary_search(&span.index()).is_ok() {
-            rate.failed += weight;
-            rate.failed_jobs += if jobs.contain(span) { weight } else { 0.0 };
+            rate.add_failure(weight, jobs.role_of(span, &serving));
         } else if worst.binary_search(&span.index()).is_ok() {
             rate.may_fail += weight;
             rate.may_succeed += weight;
         } else {
-            rate.succeeded += weight;
-            if jobs.contain(span) {
-                rate.succeeded_jobs += weight;
-            } else if !serving[span.trace()] {
-                rate.unserved += weight;
-            }
+            rate.add_success(weight, jobs.role_of(span, &serving));
         }
     }
     Seen::Rate(Box::new([rate, Rate::default()]))

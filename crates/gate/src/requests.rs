@@ -59,18 +59,10 @@ pub(super) fn gather(selection: Option<&Condition>, subject: &Observed<'_>, unde
         undecided.extend(root.is_undecided().then_some(root.index()).filter(|_| has_failed.is_none()));
         match (is_selected, has_failed) {
             (Some(_), Some(true)) => {
-                rate.failed += weight;
-                rate.failed_jobs += if jobs.contain(root) { weight } else { 0.0 };
+                rate.add_failure(weight, jobs.role_of(root, &serving));
                 failures.push(root.index());
             }
-            (Some(_), Some(false)) => {
-                rate.succeeded += weight;
-                if jobs.contain(root) {
-                    rate.succeeded_jobs += weight;
-                } else if !serving[root.trace()] {
-                    rate.unserved += weight;
-                }
-            }
+            (Some(_), Some(false)) => rate.add_success(weight, jobs.role_of(root, &serving)),
             (None, Some(true)) => rate.may_fail += weight,
             (None, Some(false)) => rate.may_succeed += weight,
             (_, None) if root.is_undecided() && root.parent() == 0 => {

@@ -78,7 +78,33 @@ pub(super) struct Rate {
     pub succeeded_jobs: f64,
 }
 
+/// What the trace of a call or request does.
+#[derive(Clone, Copy, PartialEq, Eq)]
+pub(super) enum Role {
+    Request,
+    /// It only continues another trace.
+    Job,
+    /// It serves no call or message.
+    Unserved,
+}
+
 impl Rate {
+    pub(super) fn add_failure(&mut self, weight: f64, role: Role) {
+        self.failed += weight;
+        if role == Role::Job {
+            self.failed_jobs += weight;
+        }
+    }
+
+    pub(super) fn add_success(&mut self, weight: f64, role: Role) {
+        self.succeeded += weight;
+        match role {
+            Role::Request => {}
+            Role::Job => self.succeeded_jobs += weight,
+            Role::Unserved => self.unserved += weight,
+        }
+    }
+
     pub(super) fn merge(&mut self, other: Self) {
         self.count.merge(other.count);
         self.has_any |= other.has_any;

@@ -89,7 +89,7 @@ fn add_jobs(linked: &LinkedJobs<'_>, clocks: &ClockCorrections, offsets: &[i64],
         let offset = offsets[span.index()];
         let root = family.roots()[span.trace()].filter(|_| offset != 0);
         let clock = family.clock(root.map_or(span, |root| store.span(root as usize)));
-        let corrected = clocks.concern(clock).then_some(clock);
+        let corrected = clocks.is_corrected(clock).then_some(clock);
         let ns = span.end().max(span.start()).saturating_add_signed(offset);
         ends.entry(corrected).or_default().push(JobTime { job, ns });
     }

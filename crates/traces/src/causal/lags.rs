@@ -169,7 +169,7 @@ pub struct ClockCorrections {
 
 impl ClockCorrections {
     /// Whether a clock needs a correction for any reference.
-    pub fn concern(&self, clock: ClockId) -> bool {
+    pub fn is_corrected(&self, clock: ClockId) -> bool {
         self.corrected.contains(&clock)
     }
 
