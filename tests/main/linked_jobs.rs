@@ -3,7 +3,7 @@
 use crate::kit::secrets::unpacked;
 use crate::kit::{CLIENT, CONSUMER, Desk, Draws, MS, Random, SERVER, Sketch};
 use causet::outcome::Answer;
-use causet::pipeline::{Context, Inputs, Plan, Scale};
+use causet::pipeline::{AnalyzeOptions, Context, Inputs, Plan, Scale, analyze_in_partitions};
 use serde_json::{Value, json};
 use std::collections::BTreeSet;
 
@@ -139,6 +139,51 @@ fn splitting_traces_at_their_queues_changes_no_verdict_also_in_partitions() {
         seen.extend(found.answers.iter().map(|answer| *answer == Answer::Holds).enumerate());
     }
     assert_eq!(seen.len(), 2 * EXPECTATIONS.len(), "{seen:?}");
+}
+
+/// The id and duration of the slowest trace, and the longest step of its critical path.
+fn slowest(report: &Value) -> Value {
+    let trace = &report["slowest_traces"][0];
+    let step = &trace["critical_path"][0];
+    json!([
+        trace["trace_id"].as_str().unwrap(),
+        trace["duration_ns"],
+        step["span"]["operation"].as_str().unwrap(),
+        step["self_ns"]
+    ])
+}
+
+#[test]
+fn splitting_traces_at_their_queues_keeps_the_slowest_trace_also_in_partitions() {
+    let mut has_waited = false;
+    for seed in 0..20 {
+        let random = &mut Random::new(seed);
+        let whole = workload(random);
+        let expected = slowest(&recorded(&whole).run("analyze spans.jsonl --json").json());
+        has_waited |= expected[2] == "[queue] process";
+
+        let desk = recorded(&split(&whole, random));
+        assert_eq!(slowest(&desk.run("analyze spans.jsonl --json").json()), expected, "seed {seed}");
+
+        let inputs = Inputs::new([desk.join("spans.jsonl").to_str().unwrap()]);
+        let tiny = Scale { partition_spans: 8, ..crate::partitions::TINY };
+        let report =
+            analyze_in_partitions(&AnalyzeOptions::default(), (&inputs, &[]), (tiny, &desk), &Context::default());
+        assert_eq!(slowest(&json!(report.unwrap().unwrap())), expected, "seed {seed}, in partitions");
+    }
+    assert!(has_waited);
+}
+
+#[test]
+fn a_batch_counts_for_the_request_that_waited_longest() {
+    let [[first, early], [second, late]] = [request(10, SECOND), request(20, 3 * SECOND)];
+    let batch = job(30, &late, 4 * SECOND).linked_to(&early);
+    let untimed = Sketch::new(40, "publish", 0, 0).of("api", PRODUCER);
+    let desk = recorded(&[job(50, &late, 0).linked_to(&untimed), untimed, second, late, batch, first, early]);
+
+    let found = slowest(&desk.run("analyze spans.jsonl --json").json());
+    assert_eq!(found, json!([format!("{:032x}", 10), 6035 * MS, "[queue] process", 5997 * MS]));
+    desk.run("analyze spans.jsonl").says("and its whole trace 6.0");
 }
 
 #[test]

@@ -171,7 +171,7 @@ impl Copier<'_> {
 
     fn trace(&mut self, trace: usize, resources: &mut Vec<Pairs>, statuses: &mut String) -> ShownTrace {
         let (store, family) = (self.store, self.family);
-        let linked = LinkedTrace::new(store, family, trace, SPANS);
+        let linked = LinkedTrace::new(store, family, trace, SPANS, &mut foldhash::HashSet::default());
         let all = &linked.spans;
         let (start, end) = extent(all.iter().copied());
         let mut critical: BTreeMap<usize, Vec<(u64, u64)>> = BTreeMap::new();

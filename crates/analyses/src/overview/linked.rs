@@ -17,8 +17,14 @@ pub(super) struct LinkedTrace<'a> {
 }
 
 impl<'a> LinkedTrace<'a> {
-    /// No job is added once there are `max_spans`.
-    pub(super) fn new(store: &'a SpanStore, family: &'a Family, trace: usize, max_spans: usize) -> Self {
+    /// No job is added once there are `max_spans`. The jobs in `taken` are skipped, and the others are added to it.
+    pub(super) fn new(
+        store: &'a SpanStore,
+        family: &'a Family,
+        trace: usize,
+        max_spans: usize,
+        taken: &mut HashSet<u32>,
+    ) -> Self {
         let own = family.by_trace().of(trace as u32);
         let mut linked = Self {
             family,
@@ -30,7 +36,7 @@ impl<'a> LinkedTrace<'a> {
         let Some(jobs) = family.continuations(store) else { return linked };
 
         let mut offsets: HashMap<usize, i64> = linked.spans.iter().map(|(span, ns)| (span.index(), *ns)).collect();
-        for job in jobs.following(own, &mut HashSet::default()) {
+        for job in jobs.following(own, taken) {
             let handler = store.span(job as usize);
             let mut senders = jobs.senders(job).iter().map(|sender| store.span(*sender as usize));
             let sender = senders.find(|sender| offsets.contains_key(&sender.index()));

@@ -4,6 +4,7 @@ mod diagrams;
 mod exhibit;
 mod linked;
 mod nodes;
+mod slowest;
 mod timeline;
 mod waterfall;
 
@@ -19,17 +20,16 @@ pub use {
     waterfall::{span_events, span_nodes},
 };
 
-use crate::calls::waiting::aligned;
 use crate::calls::{Call, Failures, Family, Gap, Operation, Sampling, ServiceCalls, ServiceGraph};
 use crate::causal::{CausalOutline, Diagnosis, ExactOrder, span_ref};
 use crate::latency::{Bottlenecks, TracePath, costliest_requests};
 use crate::outcome::{
-    Analysis, CausalSummary, Changes, Dependency, ExactSummary, OperationStats, PathStep, SlowTrace, SpanRef, Summary,
-    Tables,
+    Analysis, CausalSummary, Changes, Dependency, ExactSummary, OperationStats, PathStep, SpanRef, Summary, Tables,
 };
 use crate::statistics::grouped;
 use crate::store::{SpanStore, StoredSpan, Sym};
 use causet_checkers::order::Sort;
+use slowest::slowest;
 use std::collections::{BTreeMap, BTreeSet};
 
 /// Maximum number of slowest traces shown.
@@ -38,8 +38,6 @@ pub const SLOWEST: usize = 5;
 /// Rates are only computed for at least this much time. Smaller timestamps are not wall-clock times.
 #[doc(hidden)]
 pub const SECOND: u64 = 1_000_000_000;
-/// Minimum number of digits shown of a trace id.
-const PREFIX: usize = 12;
 
 /// Whether a span is selected.
 type Asked<'a> = &'a dyn Fn(StoredSpan<'_>) -> bool;
@@ -199,58 +197,6 @@ pub(super) fn extent<'a>(aligned: impl Iterator<Item = (StoredSpan<'a>, i64)>) -
         (start, start.saturating_add(span.duration()))
     });
     intervals.reduce(|a, b| (a.0.min(b.0), a.1.max(b.1))).unwrap_or_default()
-}
-
-/// Whether a span is the root or lies within its parent. If all do, as is usual, no clock needs to be aligned.
-#[inline]
-fn is_nested(family: &Family, root: StoredSpan<'_>, span: StoredSpan<'_>) -> bool {
-    let contains = |parent: StoredSpan<'_>| parent.start() <= span.start() && span.end() <= parent.end();
-    span.is_timed() && family.upwards(span).nth(1).map_or(span.index() == root.index(), contains)
-}
-
-/// The requests that took longest: with their asynchronous parts, and without the time in which they waited for work.
-fn slowest(store: &SpanStore, graph: &CausalOutline) -> Vec<SlowTrace> {
-    let (by_trace, roots) = (graph.family().by_trace(), graph.family().roots());
-    let account = graph.family().account(store);
-    let duration = |root: StoredSpan<'_>| {
-        let spans = by_trace.of(root.trace() as u32);
-        if spans.iter().all(|span| is_nested(graph.family(), root, store.span(*span as usize))) {
-            return (account.busy(root), spans);
-        }
-        let (from, to) = extent(aligned(store, graph.family(), spans).into_iter());
-        ((to - from).saturating_sub(root.duration() - account.busy(root)), spans)
-    };
-    let requests = graph.family().awaited_requests(store);
-    let mut slow: Vec<(u64, &[u32])> = Vec::new();
-    for request in requests.map(duration) {
-        slow.insert(slow.partition_point(|known| known.0 >= request.0), request);
-        slow.truncate(SLOWEST);
-    }
-    let trace = |(duration_ns, members): (u64, &[u32])| {
-        // Without parents in a cycle, every trace has a root.
-        let root = roots[store.span(*members.first()? as usize).trace()]? as usize;
-        let span = store.span(root);
-        Some(SlowTrace {
-            trace_id: format!("{:032x}", span.trace_id()),
-            prefix: prefix(store, span.trace_id()),
-            root: span_ref(store, root),
-            duration_ns,
-            root_ns: graph.family().by_waits(store).duration(span),
-            spans: members.len() as u64,
-            errors: members.iter().filter(|&&member| store.span(member as usize).has_failed()).count() as u64,
-            critical_path: path_steps(store, graph.family(), &TracePath::new(store, graph.family(), span)),
-        })
-    };
-    slow.into_iter().filter_map(trace).collect()
-}
-
-/// The shortest unique prefix of a trace id, but at least [`PREFIX`] digits. The zeros that begin an id of 64 bits say
-/// nothing, and are not counted. O(traces).
-fn prefix(store: &SpanStore, id: u128) -> String {
-    let others = store.traces().iter().filter(|other| **other != id);
-    let same = others.map(|other| (other ^ id).leading_zeros() as usize / 4).max().unwrap_or(0);
-    let zeros = Some(id.leading_zeros() as usize / 4).filter(|zeros| *zeros >= PREFIX).unwrap_or(0);
-    format!("{id:032x}")[..(zeros + PREFIX).max(same + 1).min(32)].to_owned()
 }
 
 /// A time on a critical path.
