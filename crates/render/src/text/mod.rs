@@ -311,7 +311,9 @@ fn undecided_keys(out: &mut String, result: &CheckResult, look: &Look) {
     if look.verbosity >= 0 && !keys.is_empty() {
         let most = if look.verbosity > 0 { usize::MAX } else { KEYS };
         let why = match result.answer {
-            Answer::Violated => " (they lack data or time; after a violation, the search goes on for about a second)",
+            Answer::Violated => {
+                " (once a key is violated, the search ends after about a second; some may also lack data)"
+            }
             _ => "",
         };
         put!(out, "    undecided keys: {}{why}", some_keys(keys, most));
