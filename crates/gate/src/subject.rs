@@ -43,8 +43,13 @@ pub struct Observed<'a> {
 impl Observed<'_> {
     /// How many spans may meet a condition although they are not counted: missing ones, and those that lack the data.
     pub(super) fn unseen(&self, condition: &Condition) -> usize {
-        let lacking = self.store.iter().filter(|span| condition.answer(self.store, *span).is_none());
-        self.missing.map_or(0, |missing| missing.len() + lacking.count())
+        let Some(missing) = self.missing else { return 0 };
+
+        // Every span has a name and a service.
+        if matches!(condition, Condition::Named(_)) {
+            return missing.len();
+        }
+        missing.len() + self.store.iter().filter(|span| condition.answer(self.store, *span).is_none()).count()
     }
 
     /// How many spans have not ended, if that matters.

@@ -122,7 +122,7 @@ pub(super) fn recorded_routes(store: &SpanStore) -> Vec<RecordedRoute<'_>> {
     for span in store.iter().take_while(|_| !paths.is_empty()) {
         if let Some(&path) = paths.get(&span.name())
             && let Some(Any::Str(route)) = keys.iter().find_map(|key| span.attribute(*key))
-            && seen.insert((Owner::of(span), span.name(), route))
+            && seen.insert((RoutedNames::key(span), route))
             && matches(store.text(route), path)
         {
             let route = if has_parameter(store.text(route)) { store.text(route) } else { path };
