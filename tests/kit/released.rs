@@ -23,6 +23,8 @@ pub const RELEASE_0_1_5: &str = "testdata/released/7dbe6df";
 pub const RELEASE_0_1_6: &str = "testdata/released/4d01376";
 /// Its store has numbered commands of Redis, and `lockstep/` has a program for the simulator.
 pub const RELEASE_0_1_7: &str = "testdata/released/4d7f85c";
+/// Its history declares levels, and its program for the simulator reports invariants.
+pub const RELEASE_0_1_8: &str = "testdata/released/c69d76d";
 
 /// The files of several releases in one folder. The store is that of the last one.
 pub fn stored_by(releases: &[&str]) -> Desk {

@@ -5,7 +5,7 @@
 
 use crate::kit::released::{
     LATER_RELEASE, RELEASE, RELEASE_0_1_1, RELEASE_0_1_2, RELEASE_0_1_3, RELEASE_0_1_4, RELEASE_0_1_5, RELEASE_0_1_6,
-    RELEASE_0_1_7, assert_none_lost, assert_report_is_kept, elements, fields, parse, stored_by,
+    RELEASE_0_1_7, RELEASE_0_1_8, assert_none_lost, assert_report_is_kept, elements, fields, parse, stored_by,
 };
 use crate::kit::{Desk, run, run_in};
 #[cfg(all(unix, feature = "collect"))]
@@ -210,6 +210,16 @@ fn the_files_of_0_1_7_give_what_they_gave() {
     if can_simulate_python() {
         assert_eq!(folder.read("seed-1/history.jsonl"), folder.read("lockstep/seed-1.jsonl"));
     }
+}
+
+#[test]
+fn the_files_of_0_1_8_give_what_they_gave() {
+    let folder = stored_by(&[RELEASE_0_1_8]);
+    assert_commands_give_what_they_gave(&folder, 6);
+    assert_eq!(folder.read("l/history.jsonl"), folder.read("levels/history.jsonl"));
+
+    let written = folder.run("gate --config gate/causet.toml --json").exits(0).stdout;
+    assert_report_is_kept(&folder.join("reports/gate.json"), &written);
 }
 
 fn can_simulate_python() -> bool {
