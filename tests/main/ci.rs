@@ -95,9 +95,9 @@ fn the_gate_runs_the_test_command_of_the_readme() {
 #[test]
 fn a_misspelled_part_of_the_full_run_is_refused_before_any_part_runs() {
     skip_without!(&["bash"]);
-    let ran = bash(Path::new("."), ".ci/full docs semvre", &[]).exits(2);
+    let ran = bash(Path::new("."), ".ci/full docs boko", &[]).exits(2);
     assert_eq!(ran.stdout, "");
-    assert!(ran.stderr.starts_with("unknown part \"semvre\"; there are: gate docs semver"));
+    assert!(ran.stderr.starts_with("unknown part \"boko\"; there are: gate docs book"));
 }
 
 #[test]

@@ -187,6 +187,7 @@ const MERGED_TOPICS: &[(&str, &str)] = &[
     ("gate-run", "starts an OTLP receiver on loopback"),
     ("hard-histories", "Writing each value only once avoids most hard cases"),
     ("html-limits", "The report stays under 5 MB"),
+    ("levels", "no one property fits the whole history"),
     ("live-analysis", "When is a trace complete?"),
     ("logs", "A log record never marks a span as failed"),
     ("maelstrom-details", "One of two replicas answers"),
@@ -218,7 +219,7 @@ const MERGED_TOPICS: &[(&str, &str)] = &[
     ("trace-terms", "All subcommands share these definitions"),
     ("undecided-spans", "if its fields do not say whether it succeeded"),
     ("unread-fields", "the two writes went to different column families"),
-    ("upgrading", "`algorithms::raft::SYSTEM`"),
+    ("upgrading", "depend on the inner crate that has it"),
     ("why-inputs", "a missing span looks like a lost message"),
 ];
 

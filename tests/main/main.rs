@@ -64,6 +64,7 @@ mod races;
 mod recorded_clocks;
 mod recordings;
 mod released;
+mod released_reports;
 mod released_verdicts;
 mod replies;
 mod reports;

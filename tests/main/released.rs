@@ -1,7 +1,6 @@
-//! What a release promises: the files that it stored still open, and the names that programs use still exist.
+//! What a release promises: the files that it stored still open, and the programs that follow its manual still work.
 //!
-//! The data in `testdata/released` comes from the released binary and source, and never changes. Additions pass these
-//! tests, unless they break Rust programs. See `docs/compatibility.md`.
+//! The data in `testdata/released` comes from the released binary and manual, and never changes. See `docs/compatibility.md`.
 
 use crate::kit::released::{
     LATER_RELEASE, RELEASE, RELEASE_0_1_1, RELEASE_0_1_2, RELEASE_0_1_3, RELEASE_0_1_4, RELEASE_0_1_5, RELEASE_0_1_6,
@@ -18,26 +17,12 @@ use std::fs;
 use std::path::Path;
 use std::process::Command;
 
-/// Names every public path, field, variant and signature of all releases. The test is that this compiles.
-#[allow(
-    unused,
-    deprecated,
-    unsafe_code,
-    irrefutable_let_patterns,
-    clippy::all,
-    clippy::pedantic,
-    reason = "generated, and never run"
-)]
-mod rust_items {
-    /// Gives an item a scope of its own, so that all can have the same name.
-    macro_rules! pin {
-        ($item:item) => {
-            const _: () = { $item };
-        };
-    }
-
-    include!("../../testdata/released/promised/api.rs");
-}
+/// The Rust programs that the manual of the last release shows.
+#[cfg(feature = "serve")]
+#[path = "../../testdata/released/promised/documented.rs"]
+#[allow(dead_code, clippy::all, clippy::pedantic, reason = "copied from the manual")]
+#[rustfmt::skip]
+mod documented;
 
 /// A file with the union of what all releases promise.
 fn promised(name: &str) -> String {

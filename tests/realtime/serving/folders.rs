@@ -356,8 +356,13 @@ fn the_folders_of_release_4d7f85c_open_whole() {
 /// The servers were killed after joined writes, and with expired keys. Those of `paxos` decided the name `"color"` as instance 0.
 #[test]
 fn the_folders_of_release_c69d76d_open_whole() {
-    let strings =
-        [("GET lasting", "yes"), ("GET brief7", "$-1"), ("GET timed", "yes"), ("GET count", "42"), ("GET last", "joined")];
+    let strings = [
+        ("GET lasting", "yes"),
+        ("GET brief7", "$-1"),
+        ("GET timed", "yes"),
+        ("GET count", "42"),
+        ("GET last", "joined"),
+    ];
     let decisions = [("CALL propose 7 1", "77"), ("CALL propose 0 1", "11")];
 
     for (system, dialogue) in [("raft", &strings[..]), ("cache", &strings), ("paxos", &decisions)] {
