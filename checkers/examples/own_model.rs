@@ -3,7 +3,7 @@
 //!     cargo run -p causet-checkers --example own_model
 //!
 //! A model defines how an object behaves when one client uses it at a time. The checker looks for an order of all
-//! operations that the model allows.
+//! operations that the model allows. Each key is an object of its own, and is checked separately.
 
 use causet_checkers::history::{Complete, Completion, HistoryBuilder, Malformed, Value};
 use causet_checkers::models::{Call, Model, Unsupported};
@@ -27,8 +27,16 @@ impl Model for VendingMachine {
 
     fn parse(&self, call: &Call<'_>) -> Result<Use, Unsupported> {
         match call.function {
-            "insert-coin" => Ok(Use::InsertCoin),
-            "press-button" => Ok(Use::PressButton(call.output.and_then(Value::as_bool))),
+            "insert-coin" => match call.output {
+                None | Some(Value::Nil) => Ok(Use::InsertCoin),
+                Some(other) => Err(Unsupported(format!("expected no output, found {other}"))),
+            },
+            "press-button" => match call.output {
+                None => Ok(Use::PressButton(None)),
+                Some(Value::Bool(drink)) => Ok(Use::PressButton(Some(*drink))),
+                // Taken for an unknown outcome, it would fit any state.
+                Some(other) => Err(Unsupported(format!("expected true or false, found {other}"))),
+            },
             other => Err(Unsupported(format!("expected insert-coin or press-button, found {other}"))),
         }
     }
@@ -90,4 +98,20 @@ fn main() -> Result<(), Malformed> {
         }
     }
     Ok(())
+}
+
+#[test]
+fn an_output_of_the_wrong_type_is_no_pass() {
+    for (function, output, verdict) in [
+        ("press-button", Value::Bool(false), "holds"),
+        ("press-button", Value::Bool(true), "violated"),
+        ("press-button", Value::Int(1), "unknown"),
+        ("press-button", Value::Nil, "unknown"),
+        ("insert-coin", Value::Int(1), "unknown"),
+    ] {
+        let recorder = causet_checkers::recorder::HistoryRecorder::new();
+        recorder.client("ann").invoke(function, (), ()).ok(&output);
+        let found = check_model(&recorder.history(), &VendingMachine, &Budget::default());
+        assert_eq!(found.id(), verdict, "{function} returned {output}");
+    }
 }

@@ -71,6 +71,7 @@ mod reports;
 mod robustness;
 mod root_cause;
 mod round_trips;
+mod rust_recorder;
 mod scripts;
 mod silent_clients;
 mod simulated_commands;

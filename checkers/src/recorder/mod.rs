@@ -22,6 +22,7 @@
 //! panic, or a future that is cancelled) has an unknown outcome and may take effect at any later time. Its client goes
 //! on as a new process, `ann#2`, as in Jepsen.
 
+mod json;
 mod values;
 
 pub use values::ToValue;
@@ -121,6 +122,16 @@ impl HistoryRecorder {
             added.expect("the calls and returns of a client alternate");
         }
         builder.finish()
+    }
+
+    /// The history so far as JSON lines, which `causet check` and `causet gate` read.
+    ///
+    /// # Panics
+    /// As [`HistoryRecorder::history`]. Also if a client is named `nemesis`, if a number is not finite, or if the keys of a map
+    /// are neither all text nor all integers.
+    #[track_caller]
+    pub fn json_lines(&self) -> String {
+        json::lines(&self.history())
     }
 
     /// Asserts that the history so far has a property, such as `linearizable`, with a model, such as `kv`. The warnings of

@@ -17,6 +17,9 @@ mod limits;
 mod metamorphic;
 mod online;
 mod oracle;
+#[allow(dead_code, reason = "its `main` only prints")]
+#[path = "../../examples/own_model.rs"]
+mod own_model;
 mod proofs;
 mod quick_start;
 mod ranges;

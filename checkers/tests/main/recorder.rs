@@ -225,3 +225,25 @@ fn a_queue_says_that_its_order_is_not_checked_and_warns_if_it_is_wrong() {
     assert!(has_said("not in FIFO order"));
     assert!(panic_message(|| assert_queue([1, 1])).contains("`fifo-queue`"));
 }
+
+#[test]
+fn json_lines_refuse_what_a_reader_would_misread() {
+    let mixed_keys = Value::map([(Value::Int(1), Value::Nil), (Value::str("1"), Value::Nil)]);
+    for (client, input, reason) in [
+        ("ann", [f64::NAN].to_value(), "JSON can't represent [NaN]"),
+        ("ann", mixed_keys, "JSON can't represent {"),
+        ("nemesis", Value::Int(1), "nemesis is reserved"),
+    ] {
+        let recorder = HistoryRecorder::new();
+        recorder.client(client).invoke("put", "x", input).ok(());
+        let message = panic_message(|| drop(recorder.json_lines()));
+        assert!(message.contains(reason), "{message}");
+    }
+}
+
+#[test]
+fn integer_keys_are_text_in_json_lines() {
+    let recorder = HistoryRecorder::new();
+    recorder.client("ann").invoke("read", (), ()).ok(BTreeMap::from([(1, 10), (2, 20)]));
+    assert!(recorder.json_lines().contains(r#""output":{"1":10,"2":20}"#));
+}
