@@ -1,4 +1,4 @@
-# Shared by .ci/run and .ci/full, which source it from the root of the repository.
+# Shared by the scripts in .ci, which source it from the root of the repository.
 
 # A target folder outside the checkout keeps repeated runs warm.
 cache=${XDG_CACHE_HOME:-$HOME/.cache}
@@ -20,6 +20,19 @@ need() { # need PROGRAM DEBIAN-PACKAGE
 
 # Debian's python3 alone can't make a virtual environment.
 need_python() { python3 -c 'import ensurepip' 2>/dev/null || need ensurepip python3-venv; }
+
+# Sets `venv` to an environment with the linters and the test tools of the Python package.
+use_python_tools() {
+    local requirements=integrations/python/requirements-dev.txt
+    venv=$CARGO_TARGET_DIR/python
+    need_python
+    cmp -s "$requirements" "$venv/requirements.txt" || {
+        python3 -m venv --clear "$venv"
+        "$venv/bin/pip" install --quiet --disable-pip-version-check --no-compile --requirement "$requirements"
+        cp "$requirements" "$venv/requirements.txt"
+    }
+    export PYTHONPYCACHEPREFIX=$venv/cache/bytecode RUFF_CACHE_DIR=$venv/cache/ruff MYPY_CACHE_DIR=$venv/cache/mypy
+}
 
 expect() { # expect CODE COMMAND…
     local want=$1 got=0

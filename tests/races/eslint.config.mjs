@@ -1,4 +1,4 @@
-// The lints for the applications here, for integrations/node and for tests/suites/node.
+// The lints for all JavaScript that runs in Node.js.
 
 import js from "@eslint/js";
 import globals from "globals";

@@ -1,5 +1,5 @@
 #!/usr/bin/env bash
-# run.sh lint | drivers | redis CAUSET | record FOLDER; see README.md.
+# run.sh eslint FILE… | tsc FILE… | node CAUSET | drivers | redis CAUSET | record FOLDER; see README.md.
 # Installs its dependencies, in fixed versions, into a cache outside of the repository.
 set -euo pipefail
 here=$(cd "$(dirname "$0")" && pwd)
@@ -25,30 +25,39 @@ use_python() {
     export PATH=$cache/python/bin:$PATH PYTHONPATH=$root/integrations/python/src PYTHONPYCACHEPREFIX=$cache/bytecode
 }
 
-case ${1:-} in
-lint)
+# Linters look for modules above the files that they check.
+enter_copy_of() { # enter_copy_of FILE…
     use_node
-    # Both tools look for modules above the files that they check.
     rm -rf "$cache/sources" && mkdir "$cache/sources"
-    (cd "$root" && cp -r --parents integrations/node tests/races/apps tests/suites/node "$cache/sources")
-    cp "$here/eslint.config.mjs" "$cache"
-    cd "$cache"
-    node_modules/.bin/eslint --max-warnings 0 sources
-    find sources/integrations sources/tests/races -name '*.js' -exec node_modules/.bin/tsc --noEmit --strict --checkJs --skipLibCheck --module node16 --target es2023 {} +
+    (cd "$root" && cp --parents "$@" "$cache/sources")
+    cd "$cache/sources"
+}
+
+case ${1:-} in
+eslint)
+    enter_copy_of "${@:2}"
+    cp "$here/eslint.config.mjs" .
+    ../node_modules/.bin/eslint --max-warnings 0 "${@:2}"
+    ;;
+tsc)
+    enter_copy_of "${@:2}"
+    ../node_modules/.bin/tsc --noEmit --strict --checkJs --skipLibCheck --module node16 --target es2023 "${@:2}"
+    ;;
+node)
+    CAUSET_BIN=$(realpath "${2:?name the binary}")
+    export CAUSET_BIN
+    use_node
+    python3 -B "$here/servers.py" python3 -B "$here/with_redis.py" node --test --test-concurrency 1 --test-reporter spec "$root"/integrations/node/test/*.test.js
     ;;
 drivers)
-    use_node
     use_python
     python "$here/servers.py" pytest --quiet -p no:cacheprovider "$root/integrations/python/tests/on_postgres.py"
-    python "$here/servers.py" node --test-reporter spec "$root/integrations/node/test/postgres.test.js"
     ;;
 redis)
     CAUSET_BIN=$(realpath "${2:?name the binary}")
     export CAUSET_BIN
-    use_node
     use_python
     python "$here/with_redis.py" pytest --quiet -p no:cacheprovider "$root/integrations/python/tests/on_redis.py"
-    python "$here/with_redis.py" node --test-reporter spec "$root/integrations/node/test/redis.test.js"
     pytest --quiet -p no:cacheprovider "$here/rq_drill.py"
     ;;
 record)
@@ -60,7 +69,7 @@ record)
     python "$here/record.py" "$folder/setup" --setup
     ;;
 *)
-    echo 'usage: run.sh lint | drivers | redis CAUSET | record FOLDER' >&2
+    echo 'usage: run.sh eslint FILE… | tsc FILE… | node CAUSET | drivers | redis CAUSET | record FOLDER' >&2
     exit 2
     ;;
 esac

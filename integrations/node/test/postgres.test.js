@@ -1,4 +1,4 @@
-// instrumentDatabases() on a real PostgreSQL. `tests/races/run.sh drivers` starts one, and runs these tests.
+// instrumentDatabases() on a real PostgreSQL. `tests/races/run.sh node CAUSET` starts one, and runs these tests.
 
 const assert = require("node:assert/strict");
 const { execFileSync } = require("node:child_process");
