@@ -41,6 +41,10 @@ pub const SOURCES: &[(&str, &str)] = &[
     ("gen_ai.input.messages", "§"),
     ("process.command_args", "--password=§"),
     ("user.email", "§@example.com"),
+    ("account.password", "§"),
+    ("stripe.apiKey", "§"),
+    ("process.environment_variable.ANYTHING", "§"),
+    ("app.note", "retried with Bearer § and secret='§ §'"),
 ];
 
 pub const STATEMENTS: &[(&str, &str)] = &[

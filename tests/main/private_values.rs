@@ -20,7 +20,7 @@ fn unpacked_run(folder: &Path, arguments: &str) -> (i32, String) {
 }
 
 /// The exit code, and the reports in all formats.
-fn all_reports(folder: &Path, arguments: &str) -> (i32, String) {
+pub(crate) fn all_reports(folder: &Path, arguments: &str) -> (i32, String) {
     let formats = causet::report::ALL.iter().map(|renderer| renderer.entry.id).filter(|id| *id != "csv");
     let reports: String = formats.clone().map(|id| format!(" --report {id}=report.{id}")).collect();
     let (code, mut text) = unpacked_run(folder, &format!("{arguments} -vv{reports}"));
@@ -31,7 +31,7 @@ fn all_reports(folder: &Path, arguments: &str) -> (i32, String) {
     (code, text)
 }
 
-fn fingerprints(reports: &str) -> Vec<&str> {
+pub(crate) fn fingerprints(reports: &str) -> Vec<&str> {
     reports.split("\"fingerprint\":").skip(1).filter_map(|rest| rest.split('"').nth(1)).collect()
 }
 

@@ -7,6 +7,7 @@
 //! db.query.text     SELECT * FROM users WHERE name = 'ann'    SELECT * FROM users WHERE name = ‹1›
 //! db.query.parameter.0                                 ann    ‹1›
 //! url.full                  https://shop/reset?token=8f3a1    https://shop/reset?‹2›
+//! exception.message              refused: password=hunter2    refused: password=‹3›
 //! ```
 //!
 //! A stand-in is a serial number. Unlike a hash, it says nothing about its value, so no guess can be tested against it; and
@@ -16,11 +17,14 @@
 //! An analysis that puts a value into a sentence declares it as a [`Quotation`](causet_report::outcome::Quotation).
 //! A finished report passes through [`Privacy::conceal`].
 
+mod credentials;
+mod labels;
 mod quotes;
 mod report;
 mod sources;
 mod urls;
 
+pub use labels::{LabelledValue, labelled_values};
 pub use urls::is_route_pattern;
 
 use crate::ids::templates;
@@ -102,7 +106,11 @@ impl Privacy {
     pub fn attribute(&self, name: &str, value: &str, span: Option<StoredSpan<'_>>) -> String {
         match (self.exposure(name), span) {
             (Exposure::Public, _) => self.text(value),
-            (Exposure::Url, _) => urls::conceal_url(value, &|part| self.stand_in(part)),
+            (Exposure::Url, _) => {
+                // A JDBC URL has its password after a semicolon, and a servlet's path its session.
+                let url = urls::conceal_url(value, &|part| self.stand_in(part));
+                labels::conceal_labelled_values(&url, &|value| self.stand_in(value))
+            }
             (Exposure::Statement, Some(span)) => self.statement(value, database_system(span)),
             (Exposure::Statement | Exposure::Private, _) => self.stand_in(value),
         }
@@ -128,7 +136,8 @@ impl Privacy {
         }
     }
 
-    /// What a report shows for a name or a sentence: no private parts of URLs, and nothing that [`Privacy::learn`] has found.
+    /// What a report shows for a name or a sentence: no private parts of URLs, no value that it labels as a credential, and
+    /// nothing that [`Privacy::learn`] has found.
     pub fn text(&self, text: &str) -> String {
         if self.shows_values {
             return text.to_owned();
@@ -138,7 +147,8 @@ impl Privacy {
             Quote::Statement { system } => self.statement(quoted, system),
             Quote::Value => self.stand_in(quoted),
         });
-        urls::conceal_urls_in(&text, &|part| self.stand_in(part))
+        let text = urls::conceal_urls_in(&text, &|part| self.stand_in(part));
+        labels::conceal_labelled_values(&text, &|value| self.stand_in(value))
     }
 
     /// Finds the private texts of a store that analyses may put into their sentences. O(spans), and O(attributes) if further
@@ -233,4 +243,18 @@ fn database_system(span: StoredSpan<'_>) -> &str {
         Some((_, Any::Str(system))) => store.text(system),
         _ => "",
     }
+}
+
+/// `request_body` for `requestBody`.
+fn in_snake_case(name: &str) -> String {
+    let mut separated = String::with_capacity(name.len());
+    let mut follows_lower_case = false;
+    for letter in name.chars() {
+        if follows_lower_case && letter.is_ascii_uppercase() {
+            separated.push('_');
+        }
+        follows_lower_case = letter.is_ascii_lowercase();
+        separated.push(letter.to_ascii_lowercase());
+    }
+    separated
 }

@@ -3,6 +3,8 @@
 //! Of databases, headers, language models and our own attributes, all is private that is not known to be harmless. Other names follow OpenTelemetry's semantic
 //! conventions, or end like them: `http.request.body`, `rpc.request.payload`, `graphql.variables.id`.
 
+use super::credentials::{is_credential, is_environment};
+use super::in_snake_case;
 use crate::semconv;
 
 /// How much of an attribute a report shows.
@@ -196,7 +198,7 @@ impl Exposure {
         if let Some(rest) = MODEL_NAMESPACES.iter().find_map(|namespace| within(namespace, name)) {
             return Self::public_if(is_listed(HARMLESS_OF_MODELS, &in_snake_case(rest)));
         }
-        if OTHER_CONTENTS.contains(&name) {
+        if OTHER_CONTENTS.contains(&name) || is_credential(name) || is_environment(name) {
             return Self::Private;
         }
 
@@ -231,18 +233,4 @@ fn within<'a>(namespace: &str, name: &'a str) -> Option<&'a str> {
 
 fn is_listed(harmless: &[&str], rest: &str) -> bool {
     harmless.iter().any(|known| rest == *known || within(known, rest).is_some())
-}
-
-/// `request_body` for `requestBody`.
-fn in_snake_case(name: &str) -> String {
-    let mut separated = String::with_capacity(name.len());
-    let mut follows_lower_case = false;
-    for letter in name.chars() {
-        if follows_lower_case && letter.is_ascii_uppercase() {
-            separated.push('_');
-        }
-        follows_lower_case = letter.is_ascii_lowercase();
-        separated.push(letter.to_ascii_lowercase());
-    }
-    separated
 }

@@ -6,6 +6,7 @@ use crate::root_cause::calls::Calls;
 use crate::root_cause::cause::Remark;
 use crate::statistics::collected;
 use crate::store::{Any, Event, SpanKind, SpanStore, StoredSpan};
+use causet_traces::private::{LabelledValue, labelled_values};
 use std::collections::BTreeMap;
 
 /// Maximum length of a quoted text, in characters.
@@ -41,13 +42,23 @@ pub(crate) fn quoted(text: &str) -> String {
         }
         first => first.to_owned(),
     };
-    let letters: Vec<char> = line.chars().collect();
-    match letters.len().checked_sub(MAX_QUOTED).filter(|excess| *excess > 0) {
-        Some(excess) => {
-            letters[..MAX_QUOTED / 2].iter().chain(&['…']).chain(&letters[MAX_QUOTED / 2 + excess..]).collect()
-        }
-        None => line,
+    shortened(line)
+}
+
+fn shortened(line: String) -> String {
+    let letters: Vec<usize> = line.char_indices().map(|(at, _)| at).collect();
+    if letters.len() <= MAX_QUOTED {
+        return line;
     }
+
+    // Redaction comes later, and would not recognize a credential that has lost its label.
+    let mut omitted = letters[MAX_QUOTED / 2]..letters[letters.len() - MAX_QUOTED / 2];
+    for LabelledValue { start, value } in labelled_values(&line) {
+        if start < omitted.end && omitted.start < value.end {
+            omitted = omitted.start.min(start)..omitted.end.max(value.end);
+        }
+    }
+    format!("{}…{}", &line[..omitted.start], &line[omitted.end..])
 }
 
 /// Texts that differ only in numbers say the same.
