@@ -15,6 +15,7 @@ mod collector;
 mod conclusions;
 mod configuration;
 mod conventions;
+mod credentials;
 mod critical_paths;
 mod data;
 mod docs;
@@ -47,6 +48,8 @@ mod losing;
 mod lost_updates;
 mod markdown;
 mod mixes;
+#[cfg(unix)]
+mod modes;
 mod onsets;
 mod outlines;
 mod overlapping_faults;

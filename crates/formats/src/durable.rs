@@ -14,12 +14,12 @@ pub fn sync_folder(folder: &Path) -> io::Result<()> {
     if cfg!(unix) { File::open(folder)?.sync_all() } else { Ok(()) }
 }
 
-/// Creates a folder if it is missing, and locks a file in it until the result is dropped; `None` if another process has
-/// the lock. The content of the file is never changed.
+/// Creates a folder for its owner alone if it is missing, and locks a file in it until the result is dropped; `None` if another
+/// process has the lock. The content of the file is never changed.
 #[doc(hidden)]
 pub fn lock_folder(folder: &Path, name: &str) -> io::Result<Option<File>> {
     if !folder.is_dir() {
-        fs::create_dir_all(folder)?;
+        crate::owner_only::create_folder(folder)?;
         // The parent may be unreadable, and some file systems can't synchronize a folder.
         let _ = sync_folder(&folder.join(".."));
     }

@@ -22,6 +22,8 @@ pub mod input;
 pub mod journal;
 mod omitted_result;
 mod options;
+#[doc(hidden)]
+pub mod owner_only;
 mod propose;
 pub mod query;
 pub mod sidenotes;

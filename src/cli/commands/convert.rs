@@ -64,13 +64,12 @@ pub(in crate::cli) fn run(args: &Arguments, global: &Global) -> Result<u8, Strin
     })
 }
 
-fn overwritten(inputs: &Inputs, targets: &[Target], context: &Context) -> Option<PathBuf> {
+fn overwritten<'a>(places: &'a [InputPlace], targets: &[Target]) -> Option<&'a PathBuf> {
     let known: Vec<PathBuf> = targets.iter().filter_map(|(_, path)| path.as_ref()?.canonicalize().ok()).collect();
     if known.is_empty() {
         return None;
     }
-    let (places, _) = input::expand(&inputs.paths, &inputs.ignore, &|| context.stopped().is_none());
-    places.into_iter().find_map(|place| match place {
+    places.iter().find_map(|place| match place {
         InputPlace::File { path, .. } => path.canonicalize().is_ok_and(|path| known.contains(&path)).then_some(path),
         _ => None,
     })
@@ -82,7 +81,8 @@ fn convert(
     targets: &[Target],
     context: &Context,
 ) -> Result<u8, String> {
-    if let Some(path) = overwritten(inputs, targets, context) {
+    let (places, _) = &input::expand(&inputs.paths, &inputs.ignore, &|| context.stopped().is_none());
+    if let Some(path) = overwritten(places, targets) {
         return Err(format!("{} is an input; write to another file", path.display()));
     }
     let converted =
@@ -128,7 +128,7 @@ fn convert(
             // The writer that is returned borrows it.
             let slot = slot;
             Ok(match path {
-                Some(path) => Box::new(slot.insert(ConvertedFile::create(path)?)),
+                Some(path) => Box::new(slot.insert(ConvertedFile::create(path, places)?)),
                 None => {
                     Box::new(Harmless::new(io::stdout(), matches!(format.writes, Writes::Graph(_) | Writes::Flames(_))))
                 }

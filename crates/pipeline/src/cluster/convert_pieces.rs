@@ -4,7 +4,9 @@ use super::Partitions;
 use crate::inputs::pushdown::{Catalog, Scale};
 use crate::inputs::read::scan_until_failure;
 use crate::output::output_file::OutputFolder;
+use crate::output::readers::Readers;
 use crate::{Context, ConvertedFile, Data, Filter, Inputs};
+use causet_formats::input::InputPlace;
 use causet_formats::{Format, Writes};
 use causet_report::units::show_count;
 use causet_traces::store::SpanStore;
@@ -20,17 +22,17 @@ enum Sink {
 }
 
 impl Sink {
-    fn open(format: &Format, path: Option<&Path>, context: &Context) -> io::Result<Self> {
+    fn open(format: &Format, path: Option<&Path>, inputs: &[InputPlace], context: &Context) -> io::Result<Self> {
         let id = format.entry.id;
         match (path, format.concatenates) {
             (None, true) => Ok(Self::Output),
-            (Some(path), true) => ConvertedFile::create(path).map(|file| Self::File(Box::new(file))),
+            (Some(path), true) => ConvertedFile::create(path, inputs).map(|file| Self::File(Box::new(file))),
             (Some(path), false) if !path.exists() => {
                 context.note(&format!(
                     "one file of {id} would not fit into memory; {} becomes a folder of files",
                     path.display()
                 ));
-                OutputFolder::create(path).map(|folder| Self::Folder(folder, 0))
+                OutputFolder::create(path, Readers::of_conversion(inputs, path)).map(|folder| Self::Folder(folder, 0))
             }
             _ => Err(io::Error::other(format!(
                 "one file of {id} would not fit into memory; give a new path, which becomes a folder, or raise --max-memory"
@@ -108,7 +110,9 @@ pub fn convert_in_pieces(
     let mut convert = || {
         let mut sinks = Vec::new();
         for (format, path) in targets {
-            sinks.push(Sink::open(format, path.as_deref(), context).map_err(|error| failure(path, error))?);
+            sinks.push(
+                Sink::open(format, path.as_deref(), &catalog.places, context).map_err(|error| failure(path, error))?,
+            );
         }
         if !sinks.iter().all(Sink::is_hidden) {
             context.forbid_repetition();

@@ -1,6 +1,8 @@
 //! The output of a conversion, which is compressed if its name says so.
 
+use super::readers::Readers;
 use crate::OutputFile;
+use causet_formats::input::InputPlace;
 use flate2::write::GzEncoder;
 use std::io::{self, Write};
 use std::path::Path;
@@ -13,9 +15,10 @@ pub enum ConvertedFile {
 }
 
 impl ConvertedFile {
+    /// The file is no more readable than these inputs.
     #[doc(hidden)]
-    pub fn create(path: &Path) -> io::Result<Self> {
-        let file = OutputFile::create(path)?;
+    pub fn create(path: &Path, inputs: &[InputPlace]) -> io::Result<Self> {
+        let file = OutputFile::create_for(path, Readers::of_conversion(inputs, path))?;
         Ok(match path.extension().unwrap_or_default().to_ascii_lowercase().to_str() {
             Some("gz") => Self::Gzip(GzEncoder::new(file, flate2::Compression::default())),
             Some("zst" | "zstd") => {

@@ -2,3 +2,4 @@
 
 pub(super) mod converted_file;
 pub(super) mod output_file;
+pub(super) mod readers;

@@ -1,6 +1,7 @@
 //! Files and folders that appear whole: they are written under another name and then renamed, so that a reader finds the old content or
 //! the new, and two runs never mix.
 
+use super::readers::Readers;
 use std::collections::BTreeSet;
 use std::fs::{self, File};
 use std::io::{self, Write};
@@ -37,14 +38,14 @@ pub(crate) struct OutputFolder {
 }
 
 impl OutputFolder {
-    pub(crate) fn create(path: &Path) -> io::Result<Self> {
+    pub(crate) fn create(path: &Path, readers: Readers) -> io::Result<Self> {
         // In a container, a process that was killed had the same id.
         let mut hidden = hidden_name(path);
         while hidden.exists() {
             hidden.as_mut_os_string().push("~");
         }
 
-        fs::create_dir(&hidden)?;
+        readers.create_folder(&hidden)?;
         unfinished().insert(hidden.clone());
         Ok(Self { hidden, path: path.to_owned() })
     }
@@ -88,22 +89,26 @@ impl OutputFile {
     /// # Errors
     /// When neither a new file nor this one can be written.
     pub fn create(path: &Path) -> io::Result<Self> {
+        Self::create_for(path, Readers::Usual)
+    }
+
+    pub(super) fn create_for(path: &Path, readers: Readers) -> io::Result<Self> {
         let known = path.metadata();
         if known.as_ref().is_ok_and(|about| !about.is_file()) || (known.is_err() && path.is_symlink()) {
-            return Ok(Self { to: File::create(path)?, names: None });
+            return Ok(Self { to: readers.create_file(path)?, names: None });
         }
         let path = path.canonicalize().unwrap_or_else(|_| path.to_owned());
         let new = hidden_name(&path);
-        match File::create(&new) {
+        match readers.create_file(&new) {
             Ok(to) => {
-                if let Ok(about) = known {
+                if let (Ok(about), Readers::Usual) = (known, readers) {
                     to.set_permissions(about.permissions())?;
                 }
                 unfinished().insert(new.clone());
                 Ok(Self { to, names: Some((new, path)) })
             }
             Err(error) if error.kind() == io::ErrorKind::PermissionDenied => {
-                Ok(Self { to: File::create(path)?, names: None })
+                Ok(Self { to: readers.create_file(&path)?, names: None })
             }
             Err(error) => Err(error),
         }

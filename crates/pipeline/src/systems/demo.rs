@@ -2,6 +2,7 @@
 
 use super::simulate::{explain, simulate};
 use crate::output::output_file::OutputFolder;
+use crate::output::readers::Readers;
 use crate::plan::Plan;
 use crate::verbs::{analyze, order};
 use crate::{AnalyzeOptions, CheckRequest, Context, Inputs, OrderQuestion, SimulateOptions, describe, read};
@@ -64,7 +65,7 @@ pub fn raft_story(context: &Context) -> Result<RaftStory, DemoError> {
 
     // A folder that is never finished is removed when it is dropped, and also if the process is interrupted.
     let parent = std::env::temp_dir();
-    let scratch = OutputFolder::create(&parent.join("causet-demo")).map_err(|error| {
+    let scratch = OutputFolder::create(&parent.join("causet-demo"), Readers::Usual).map_err(|error| {
         DemoError::Files(InputError { path: parent.display().to_string(), position: None, message: error.to_string() })
     })?;
     let directory = scratch.hidden().to_owned();

@@ -50,7 +50,7 @@ impl RunFolder {
         }
         // `go test` skips a test whose variables have the same values as before, so each run has another name.
         let assertions = all_assertions.join(jiff::Timestamp::now().as_nanosecond().to_string());
-        fs::create_dir_all(&assertions)?;
+        causet_formats::owner_only::create_folder(&assertions)?;
         Ok(Self { store, assertions, _lock: lock })
     }
 }

@@ -60,7 +60,7 @@ impl Recorder {
     /// Copies all requests to a file that only `baseline structure` reads. An incomplete run must not become a snapshot.
     pub(super) fn set_aside(&self, path: &Path) -> io::Result<()> {
         if self.folder.files("lost")?.is_empty() {
-            let mut copy = File::create(path)?;
+            let mut copy = causet_formats::owner_only::create_file(path)?;
             for file in self.folder.files("jsonl")? {
                 io::copy(&mut File::open(file)?, &mut copy)?;
             }
