@@ -18,4 +18,5 @@ COPY --from=build /out/causet /usr/local/bin/causet
 COPY --from=build --chown=nonroot /data /data
 EXPOSE 4317 4318 4319
 ENTRYPOINT ["causet"]
-CMD ["collect", "--store", "/data", "--listen", "0.0.0.0"]
+# Mount a file with the token that exporters must send: docker run -v "$PWD/token:/run/secrets/token:ro" causet
+CMD ["collect", "--store", "/data", "--listen", "0.0.0.0", "--secret-file", "/run/secrets/token"]

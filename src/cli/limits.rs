@@ -81,7 +81,7 @@ pub(super) fn end_with_sigterm(context: &Context) -> Result<(), String> {
 }
 
 /// A write beyond `ulimit -f` raises SIGXFSZ, which kills a program without a word. From here on, the write fails instead.
-#[cfg(all(unix, feature = "serve"))]
+#[cfg(all(unix, any(feature = "collect", feature = "serve")))]
 pub(super) fn survive_sigxfsz() -> Result<(), String> {
     let fail = |error: std::io::Error| format!("SIGXFSZ can't be handled: {error}");
     let runtime = tokio::runtime::Builder::new_current_thread().enable_all().build().map_err(fail)?;

@@ -32,7 +32,8 @@ impl BackgroundCollector {
     /// Returns when the ports are open. The context gets the warnings, and is cancelled in the end.
     pub fn start(addresses: Addresses, store: &Path, context: Context) -> Result<Self, String> {
         let options = CollectOptions { addresses, store: Some(StoreOptions::new(store)), ..CollectOptions::default() };
-        let collector = Collector { is_judging: false, ..Collector::new(options) };
+        // The programs under test have no token, and may be in containers.
+        let collector = Collector { is_judging: false, trusts_network: true, ..Collector::new(options) };
         let counters = Arc::new(Counters::default());
         let mut running = Self { addresses, counters: Arc::clone(&counters), context: context.clone(), thread: None };
 

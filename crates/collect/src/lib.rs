@@ -129,6 +129,8 @@ pub struct Collector {
     pub peer_issuers: Option<PathBuf>,
     /// The client certificate and its key for other instances that ask for one; `None`: its own certificate.
     pub peer_identity: Option<(PathBuf, PathBuf)>,
+    /// Whether it may listen beyond loopback without a token or client certificates.
+    pub trusts_network: bool,
     /// Whether spans are analyzed and checked while they arrive.
     is_judging: bool,
 }
@@ -162,7 +164,15 @@ impl Collector {
     /// The other options have their defaults.
     pub fn new(options: CollectOptions) -> Self {
         let upload_timeout = Duration::from_secs(30);
-        Self { options, hosts: Vec::new(), upload_timeout, peer_issuers: None, peer_identity: None, is_judging: true }
+        Self {
+            options,
+            hosts: Vec::new(),
+            upload_timeout,
+            peer_issuers: None,
+            peer_identity: None,
+            trusts_network: false,
+            is_judging: true,
+        }
     }
 
     /// Collects until the context is stopped. `started` is called with the addresses once the ports are open, and `publish`
@@ -194,6 +204,8 @@ impl Collector {
         publish: &Announce,
         started: impl FnOnce(&Addresses),
     ) -> Result<Vec<live::CheckSummary>, String> {
+        self.check_exposure(context)?;
+
         // Each connection needs one, and the usual limit is 1024. With fewer, connections wait for others to end.
         let _ = rlimit::increase_nofile_limit(OPEN_FILES);
         let runtime = tokio::runtime::Builder::new_multi_thread()
@@ -214,7 +226,6 @@ impl Collector {
         });
         let receiver = Arc::new(self.receiver(counters, context, &publish, &latest)?);
         let page = Arc::new(Page::new(&receiver, latest, violations));
-        self.warn_of_exposure(context);
         let result = runtime.block_on(serve(&self.options.addresses, tls, (&receiver, &page), context, started));
         // Ends the connections that did not finish in time, and with them their share of the receiver.
         runtime.shutdown_timeout(PERIOD);
@@ -279,13 +290,19 @@ impl Collector {
         })
     }
 
-    fn warn_of_exposure(&self, context: &Context) {
+    fn check_exposure(&self, context: &Context) -> Result<(), String> {
         let CollectOptions { addresses: Addresses { grpc, http, page }, token, tls, cluster, .. } = &self.options;
         let is_restricted = token.is_some() || tls.as_ref().is_some_and(|tls| tls.clients.is_some());
         let public = [grpc, http, page].into_iter().filter(|address| !address.ip().is_loopback());
         let public: Vec<String> = public.map(ToString::to_string).collect();
         if !is_restricted && !public.is_empty() {
             let public = public.join(", ");
+            if !self.trusts_network {
+                return Err(format!(
+                    "other computers can reach {public}, so --secret-file or --tls-client-ca is needed; \
+                     if all of them may read and send traces, add --trusted-network"
+                ));
+            }
             context.warn(&format!(
                 "{public}: no token is required, so everyone who can reach this address has access; --secret-file restricts it"
             ));
@@ -295,6 +312,7 @@ impl Collector {
         if let Some(peer) = remote.filter(|_| token.is_some() && tls.is_none()) {
             context.warn(&format!("{peer}: the token is forwarded in clear text; --tls-cert encrypts it"));
         }
+        Ok(())
     }
 }
 

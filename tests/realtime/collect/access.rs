@@ -133,15 +133,22 @@ fn the_host_is_checked_on_every_protocol() {
 
 /// Tests listen on loopback only: the first port is taken, so the collector ends before it opens the public one.
 #[test]
-fn a_public_listener_without_a_token_gets_a_warning() {
+fn a_public_listener_needs_a_token_or_a_trusted_network() {
     let taken = std::net::TcpListener::bind("127.0.0.1:0").unwrap();
     let said = |arguments: &[&str]| {
         let mut command = causet(&format!("collect --quiet --listen grpc={}", taken.local_addr().unwrap()));
         command.args(["--listen", "http=127.0.0.1:0", "--listen", "page=0.0.0.0:0"]).args(arguments);
         command.ran().stderr
     };
-    assert!(said(&[]).contains("warning: 0.0.0.0:0: no token is required"));
-    assert!(!said(&["--secret-file", &super::token(&Desk::vacant("store"))]).contains("warning"));
+    let store = Desk::vacant("store");
+    let refusal = "other computers can reach 0.0.0.0:0";
+    assert!(said(&["--store", store.to_str().unwrap()]).contains(refusal));
+    assert!(!store.exists());
+
+    let trusting = said(&["--trusted-network"]);
+    assert!(trusting.contains("warning: 0.0.0.0:0: no token is required") && !trusting.contains(refusal), "{trusting}");
+    let protected = said(&["--secret-file", &super::token(&store)]);
+    assert!(!protected.contains("warning") && !protected.contains(refusal), "{protected}");
 }
 
 #[test]

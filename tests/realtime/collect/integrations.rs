@@ -79,6 +79,13 @@ fn causet_accepts_the_commands() {
 }
 
 #[test]
+fn the_image_needs_a_token() {
+    let image = &commands()[0];
+    assert!(image.windows(2).any(|pair| pair == ["--secret-file", "/run/secrets/token"]), "{image:?}");
+    assert!(!commands().concat().iter().any(|word| word == "--trusted-network"));
+}
+
+#[test]
 fn the_services_know_each_other() {
     let compose = yaml("integrations/compose.yaml");
     let is_service = |name: &str| compose.contains_key(&format!("services.{name}"));

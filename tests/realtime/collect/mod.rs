@@ -58,7 +58,7 @@ impl Collector {
     #[cfg(target_os = "linux")]
     fn limited(store: &Path, kibibytes: u32, arguments: &[&str]) -> Self {
         let mut command = isolated("bash");
-        let script = format!("trap '' XFSZ; ulimit -S -f {kibibytes}; exec \"$0\" collect --store \"$@\"");
+        let script = format!("ulimit -S -f {kibibytes}; exec \"$0\" collect --store \"$@\"");
         command.args(["-c", &script]).arg(binary()).arg(store).args(arguments);
         Self::run(command)
     }

@@ -36,6 +36,7 @@ use std::time::Duration;
   causet collect --store data --listen 0.0.0.0 --secret-file token --keep 7d
 
 Exporters send OTLP over gRPC or HTTP. Without --listen, only localhost can connect.
+Addresses beyond loopback need --secret-file, --tls-client-ca or --trusted-network.
 Without --store, traces are received but not stored.")]
 pub(in crate::cli) struct Arguments {
     /// Directory for the traces; every subcommand can read it, even while it is being written
@@ -63,6 +64,9 @@ pub(in crate::cli) struct Arguments {
     /// File with the bearer token that exporters must send; it is also the password of the web UI
     #[arg(long = "secret-file", alias = "token-file", value_name = "PATH")]
     token_file: Option<PathBuf>,
+    /// Listen beyond loopback without a token or client certificates; everyone who can connect can read and send traces
+    #[arg(long)]
+    trusted_network: bool,
     /// Let web pages from this origin send traces (CORS), such as https://shop.example; repeatable
     #[arg(long, value_name = "ORIGIN")]
     allow_origin: Vec<String>,
@@ -324,6 +328,7 @@ fn collector(args: &Arguments, global: &Global, loaded: Option<&Loaded>) -> Resu
         delay: args.live.max_delay,
     });
     collector.hosts.clone_from(&args.allow_host);
+    collector.trusts_network = args.trusted_network;
     collector.upload_timeout = args.upload_timeout;
     collector.peer_issuers.clone_from(&args.sharing.tls_peer_ca);
     collector.peer_identity = args.sharing.tls_peer_cert.clone().zip(args.sharing.tls_peer_key.clone());
@@ -339,6 +344,8 @@ fn serve(args: &Arguments, global: &Global, loaded: Option<&Loaded>) -> Result<u
     limits::serve(global, |context| {
         #[cfg(unix)]
         limits::end_with_sigterm(context).and_then(|()| limits::end_with_sighup(context))?;
+        #[cfg(unix)]
+        limits::survive_sigxfsz()?;
         if let Some(loaded) = loaded {
             context.privacy().hide_attributes(&loaded.config.private.attributes.set);
         }
@@ -422,7 +429,8 @@ fn questions(args: &Arguments, loaded: Option<&Loaded>) -> Result<(Vec<CheckOpti
 }
 
 fn token(path: &PathBuf) -> Result<String, String> {
-    let text = std::fs::read_to_string(path).map_err(|error| format!("{}: {error}", path.display()))?;
+    let text =
+        std::fs::read_to_string(path).map_err(|error| format!("{}: can't read the token: {error}", path.display()))?;
     match text.trim() {
         "" => Err(format!("{}: the token is empty", path.display())),
         token => Ok(token.to_owned()),

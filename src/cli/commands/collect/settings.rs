@@ -55,6 +55,14 @@ pub(super) fn complete(loaded: &Loaded, given: &[OsString]) -> Result<Arguments,
         if given.iter().any(is_flag) {
             continue;
         }
+        if !option.get_action().takes_values() {
+            match value.as_ref() {
+                Value::Boolean(true) => words.push(flag.into()),
+                Value::Boolean(false) => {}
+                _ => return Err(fail(key, "expected true or false")),
+            }
+            continue;
+        }
         let Some(texts) = texts(value.as_ref()) else {
             return Err(fail(key, "expected a text in quotes, a number, or a list"));
         };
@@ -103,6 +111,13 @@ mod tests {
     #[test]
     fn json_replaces_the_setting_for_reports() {
         assert!(completed("report = 'text'", &["--json"]).unwrap().live.json);
+    }
+
+    #[test]
+    fn a_switch_is_true_or_false() {
+        assert!(completed("trusted-network = true", &[]).unwrap().trusted_network);
+        assert!(!completed("trusted-network = false", &[]).unwrap().trusted_network);
+        assert!(completed("trusted-network = 'no'", &[]).unwrap_err().contains("expected true or false"));
     }
 
     #[test]
