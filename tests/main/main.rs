@@ -51,6 +51,7 @@ mod mixes;
 #[cfg(unix)]
 mod modes;
 mod onsets;
+mod out_folders;
 mod outlines;
 mod overlapping_faults;
 mod page;

@@ -202,6 +202,11 @@ fn a_port_or_a_folder_of_others_is_refused() {
     folder.write(".gitignore", "*\n");
     gate_script(&folder, &["--out", "."], "true").exits(2);
     assert!(folder.join("traces/mine").exists());
+
+    gate_script(&folder, &[], "true").exits(4);
+    folder.write("causet-gate/traces/mine", "");
+    gate_script(&folder, &[], "true").exits(2).says("`traces/mine` is not from an earlier run");
+    assert!(folder.join("causet-gate/traces/mine").exists());
 }
 
 #[test]

@@ -16,6 +16,7 @@ use crate::lab::{Experiment, breaches, files};
 use crate::node::{Mutant, System};
 use crate::pipeline::{self, Context, Done};
 use crate::report::{self, Look};
+use causet_harness::runner::OutFolder;
 use causet_report::outcome::{Confidence, Mechanism, Why};
 use causet_systems::algorithms;
 use rayon::prelude::*;
@@ -165,7 +166,7 @@ fn score(experiment: &Experiment, bug: &'static Mutant, args: &Arguments) -> Res
     let name = format!("{}/{}@{}", experiment.system.about().entry.id, bug.id, experiment.seed);
     let file = name.replace(['/', '@'], "-");
     let truth = match &args.truth {
-        Some(folder) => kept_truth(&folder.join(format!("{file}.json")), &run)?,
+        Some(folder) => kept_truth(folder, &format!("{file}.json"), &run)?,
         None => run.true_answers(),
     };
     let whys = pipeline::explain_sealed(&run, args.out.as_ref().map(|folder| folder.join(&file)).as_deref())?;
@@ -178,14 +179,18 @@ fn score(experiment: &Experiment, bug: &'static Mutant, args: &Arguments) -> Res
 }
 
 /// The truth in a file, if it is about this violation; else it is computed and written there.
-fn kept_truth(path: &Path, run: &DiagnosedRun) -> Result<TrueAnswers, String> {
+fn kept_truth(folder: &Path, name: &str, run: &DiagnosedRun) -> Result<TrueAnswers, String> {
+    let path = &folder.join(name);
     let kept = fs::read(path).ok().and_then(|bytes| serde_json::from_slice::<TrueAnswers>(&bytes).ok());
+    if kept.is_none() {
+        OutFolder::check(folder, &[name]).map_err(|error| format!("{}: {error}", folder.display()))?;
+    }
     if let Some(truth) = kept.filter(|truth| truth.onset_ns == run.onset_ns) {
         return Ok(truth);
     }
     let truth = run.true_answers();
     let text = serde_json::to_string(&truth).map_err(|error| error.to_string())?;
-    let written = path.parent().map_or(Ok(()), fs::create_dir_all).and_then(|()| fs::write(path, text));
+    let written = fs::create_dir_all(folder).and_then(|()| fs::write(path, text));
     written.map(|()| truth).map_err(|error| format!("{}: {error}", path.display()))
 }
 

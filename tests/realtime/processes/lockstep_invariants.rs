@@ -176,7 +176,7 @@ fn a_silent_node_and_a_spinning_timer_are_named() {
 fn a_timeout_keeps_the_first_failure() {
     skip_without!(&["python3"]);
     let desk = desk();
-    desk.write("out/seed-1/history.jsonl", "of an earlier search");
+    desk.run("simulate raft --ops 20 --faults none --out out/seed-1").exits(0);
     let ran = simulate(&desk, "--seeds 1..1000000 --timeout 5s", "disagrees").exits(1);
     ran.says("causet simulate --replay out/seed-1/run.toml");
     assert!(!desk.join("out/seed-1/history.jsonl").exists());

@@ -265,6 +265,17 @@ fn files_that_no_run_has_written_are_kept() {
 }
 
 #[test]
+fn a_history_that_has_replaced_that_of_a_run_is_kept() {
+    let out = Desk::new();
+    let script = format!("{INIT}; cat >/dev/null");
+    let run = |code| finish(&mut shell(&out, &script, "--duration 20ms --op-timeout 300ms --settle 1ms"), code);
+    run(3);
+    out.write("history.jsonl", "mine");
+    run(2);
+    assert_eq!(out.read("history.jsonl"), "mine");
+}
+
+#[test]
 fn a_run_deletes_only_what_the_last_one_wrote() {
     let out = Desk::new();
     let script = format!("touch \"$CAUSET_DATA/data\"; {INIT}; cat >/dev/null");

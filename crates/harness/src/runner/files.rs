@@ -1,6 +1,7 @@
 //! `history.jsonl` and `faults.json` of a run. Their times are nanoseconds since its start.
 
 use super::inventory::NodesFolder;
+use super::out_folder::{NODES_FOLDER, OutFolder};
 use super::recorded::Recorded;
 use crate::formats::input::again;
 use crate::formats::json_text;
@@ -17,7 +18,6 @@ pub const HISTORY_FILE: &str = "history.jsonl";
 pub(super) const TRACES_FILE: &str = "traces.otlp.jsonl";
 #[doc(hidden)]
 pub const MANIFEST_FILE: &str = "faults.json";
-const NODES_FOLDER: &str = "nodes";
 const LOCK_FILE: &str = ".lock";
 
 /// `faults.json`: what was tested, what it should guarantee, and when faults were active.
@@ -95,12 +95,22 @@ impl RunManifest {
     }
 }
 
-/// Creates the folder of a run, and keeps other runs out of it until the returned file is closed.
-pub(super) fn claim(folder: &Path) -> io::Result<File> {
+/// The folder of a run, which other runs can't use until this is dropped.
+#[derive(Debug)]
+pub struct RunClaim {
+    folder: OutFolder,
+    _lock: File,
+}
+
+/// Creates the folder of a run.
+pub(super) fn claim(folder: &Path) -> io::Result<RunClaim> {
+    let names = [NODES_FOLDER, HISTORY_FILE, TRACES_FILE, MANIFEST_FILE];
     let path = folder.join(LOCK_FILE);
+    // A folder that is refused gets no lock file.
     if !path.exists() {
-        require_own(folder)?;
+        OutFolder::check(folder, &names)?;
     }
+
     fs::create_dir_all(folder)?;
     let lock = File::options().write(true).create(true).truncate(false).open(path)?;
     match lock.try_lock() {
@@ -108,24 +118,13 @@ pub(super) fn claim(folder: &Path) -> io::Result<File> {
             Err(io::Error::other("another run is using it; choose another folder with --out"))
         }
         Err(TryLockError::Error(error)) if error.kind() != io::ErrorKind::Unsupported => Err(error),
-        _ => Ok(lock),
+        _ => Ok(RunClaim { folder: OutFolder::claim(folder, &names)?, _lock: lock }),
     }
-}
-
-fn require_own(folder: &Path) -> io::Result<()> {
-    let is_earlier_run = RunManifest::read(&folder.join(MANIFEST_FILE)).is_some_and(|read| read.is_ok());
-    let names = [NODES_FOLDER, HISTORY_FILE, TRACES_FILE, MANIFEST_FILE];
-    if let Some(name) = names.into_iter().find(|name| !is_earlier_run && folder.join(name).exists()) {
-        return Err(io::Error::other(format!("`{name}` is not from an earlier run; choose another folder with --out")));
-    }
-    Ok(())
 }
 
 /// Empties a claimed folder of the files of an earlier run. Returns the folder for the nodes.
-pub(super) fn prepare(folder: &Path, manifest: &RunManifest) -> io::Result<NodesFolder> {
-    require_own(folder)?;
-    let earlier = RunManifest::read(&folder.join(MANIFEST_FILE)).and_then(Result::ok).unwrap_or_default();
-    let nodes = NodesFolder::renew(folder.join(NODES_FOLDER), &earlier.nodes)?;
+pub(super) fn prepare(claim: &RunClaim, folder: &Path, manifest: &RunManifest) -> io::Result<NodesFolder> {
+    let nodes = claim.folder.renew_nodes()?;
     manifest.write(folder)?;
     fs::write(folder.join(HISTORY_FILE), "")?;
     Ok(nodes)

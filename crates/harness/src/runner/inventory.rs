@@ -1,5 +1,6 @@
 //! The folder `nodes/` of a run, with a list of what the run has written there. The next run deletes nothing else.
 
+use super::out_folder::foreign;
 use std::collections::BTreeSet;
 use std::fs;
 use std::io;
@@ -8,31 +9,22 @@ use std::path::{Path, PathBuf};
 const INVENTORY_FILE: &str = ".written.json";
 
 /// The folder for the logs and data of the nodes. Dropping it lists its content as the run's own.
-pub(super) struct NodesFolder(PathBuf);
+pub struct NodesFolder(PathBuf);
 
 impl NodesFolder {
     /// Replaces the folder of an earlier run, which had these nodes, with an empty one. If it has a file that the run did not
     /// write, nothing is deleted: a node would take it for its own data, or append to it.
     pub(super) fn renew(path: PathBuf, earlier_nodes: &[String]) -> io::Result<Self> {
+        require_own(&path, earlier_nodes)?;
         if path.exists() {
-            let listed = fs::read(path.join(INVENTORY_FILE)).ok();
-            let listed: Option<BTreeSet<String>> = listed.and_then(|text| serde_json::from_slice(&text).ok());
-            let is_own = |name: &String| match &listed {
-                _ if name == INVENTORY_FILE => true,
-                Some(listed) => listed.contains(name),
-                None => has_usual_name(name, earlier_nodes),
-            };
-            if let Some(name) = content(&path)?.into_iter().find(|name| !is_own(name)) {
-                let advice = "move it, or choose another folder with --out";
-                return Err(io::Error::other(format!("`nodes/{name}` is not from an earlier run; {advice}")));
-            }
             fs::remove_dir_all(&path)?;
         }
         fs::create_dir(&path)?;
         Ok(Self(path))
     }
 
-    pub(super) fn path(&self) -> PathBuf {
+    /// Where it is.
+    pub fn path(&self) -> PathBuf {
         self.0.clone()
     }
 }
@@ -46,8 +38,27 @@ impl Drop for NodesFolder {
     }
 }
 
+/// Fails if the folder has a file that the earlier run, which had these nodes, did not write.
+pub(super) fn require_own(path: &Path, earlier_nodes: &[String]) -> io::Result<()> {
+    if !path.exists() {
+        return Ok(());
+    }
+
+    let listed = fs::read(path.join(INVENTORY_FILE)).ok();
+    let listed: Option<BTreeSet<String>> = listed.and_then(|text| serde_json::from_slice(&text).ok());
+    let is_own = |name: &String| match &listed {
+        _ if name == INVENTORY_FILE => true,
+        Some(listed) => listed.contains(name),
+        None => !earlier_nodes.is_empty() && has_usual_name(name, earlier_nodes),
+    };
+    match content(path)?.into_iter().find(|name| !is_own(name)) {
+        Some(name) => Err(foreign(&format!("nodes/{name}"))),
+        None => Ok(()),
+    }
+}
+
 /// The relative paths of everything in a folder, sorted. Links are not followed.
-fn content(folder: &Path) -> io::Result<Vec<String>> {
+pub(super) fn content(folder: &Path) -> io::Result<Vec<String>> {
     let (mut names, mut folders) = (Vec::new(), vec![(folder.to_owned(), String::new())]);
     while let Some((folder, prefix)) = folders.pop() {
         for entry in fs::read_dir(folder)? {

@@ -30,6 +30,7 @@ mod lead_in;
 mod load;
 mod logs;
 mod nemesis;
+mod out_folder;
 mod outdated;
 mod partitions;
 mod plan;
@@ -55,7 +56,11 @@ pub use disruption::Disruption;
 #[doc(hidden)]
 pub use files::MANIFEST_FILE;
 pub use files::{HISTORY_FILE, RunManifest};
+#[doc(hidden)]
+pub use inventory::NodesFolder;
 pub(crate) use last_words::{last_words, quote_log};
+#[doc(hidden)]
+pub use out_folder::{NODES_FOLDER, OutFolder};
 #[doc(hidden)]
 pub use partitions::links_across;
 #[doc(hidden)]

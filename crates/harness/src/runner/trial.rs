@@ -49,7 +49,7 @@ pub struct Conducted {
     pub caveats: Vec<String>,
     /// Keeps other runs out of the folder until the files are checked.
     #[doc(hidden)]
-    pub claim: Arc<std::fs::File>,
+    pub claim: Arc<files::RunClaim>,
     /// How a server has failed after its restart.
     #[doc(hidden)]
     pub failed_recovery: Option<String>,
@@ -115,7 +115,7 @@ fn attempt(
         std::io::ErrorKind::PermissionDenied => in_folder(error) + "; give --out a folder that belongs to this user",
         _ => in_folder(error),
     })?);
-    let nodes_folder = files::prepare(&trial.out, &manifest).map_err(in_folder)?;
+    let nodes_folder = files::prepare(&claim, &trial.out, &manifest).map_err(in_folder)?;
     let folder = nodes_folder.path();
     let _rotation = LogRotation::start(folder.clone());
     let traces = Arc::new(TraceFile::create(&trial.out.join(TRACES_FILE), clock).map_err(in_folder)?);

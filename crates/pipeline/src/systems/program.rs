@@ -1,13 +1,13 @@
 //! Simulates a user's program. Unlike an included algorithm, it may break the protocol, or not be deterministic.
 
 use super::simulate::{
-    RequiredFaults, file_error, report_run, report_search, require_faults, search_seeds, write_run_file,
+    RUN_FILES, RequiredFaults, file_error, report_run, report_search, require_faults, search_seeds, write_run_file,
 };
 use crate::Context;
 use causet_checkers::Shrink;
 use causet_checkers::{Caveat, CaveatCause};
 use causet_harness::maelstrom::{ProgramAudit, ProgramCoverage, SimulatedProgram};
-use causet_harness::runner::RunManifest;
+use causet_harness::runner::{MANIFEST_FILE, NODES_FOLDER, OutFolder, RunManifest};
 use causet_lab::{self as lab, Experiment, JudgedBy};
 use causet_report::outcome::{Answer, InputError, LabReport, RemarkKind, Report, Unknown};
 use causet_report::units::counted;
@@ -128,6 +128,11 @@ impl<'a> ProgramSimulation<'a> {
     }
 
     fn record(&mut self, experiment: &Experiment, folder: &Path) -> Result<SavedRun, String> {
+        let in_folder = |error| format!("{}: {error}", folder.display());
+        let names = [&RUN_FILES[..], &[MANIFEST_FILE, NODES_FOLDER]].concat();
+        // Shrinking may take minutes, so a refusal comes first.
+        OutFolder::check(folder, &names).map_err(in_folder)?;
+
         let perform = |experiment: &Experiment| {
             self.context.begin("simulating");
             self.program.audited(|| lab::perform(experiment, Recording::Full, Shrink::Auto))
@@ -164,9 +169,11 @@ impl<'a> ProgramSimulation<'a> {
         let broken = judgement.wrong.iter().find(|(by, ..)| *by == JudgedBy::Invariant);
         let broken = broken.map(|(_, invariant, _)| format!("the run violated the invariant `{invariant}`"));
         let mut manifest = manifest(&shown, &run, run.ending_ns.is_some() && failure.is_none());
+        let claim = OutFolder::claim(folder, &names).map_err(in_folder)?;
+        let nodes = claim.renew_nodes().map_err(in_folder)?;
         let mut report = report_run((shown, run, judgement), Some(folder), self.context);
         require_faults(&mut report, experiment, &self.options.required_faults);
-        report.errors.extend(write_logs(&audit, &folder.join("nodes")).err());
+        report.errors.extend(write_logs(&audit, &nodes.path()).err());
 
         // The files must not pass a later check if the run has not. A counterexample speaks for itself.
         let failed = failure.as_ref().or(audit.difference.as_ref()).map(|problem| format!("the run failed: {problem}"));
@@ -281,6 +288,6 @@ fn minimize(experiment: &Experiment, limit: Duration, context: &Context) -> (Exp
 
 fn write_logs(audit: &ProgramAudit, folder: &Path) -> Result<(), InputError> {
     let write = |(node, log): (&String, &String)| fs::write(folder.join(format!("{node}.log")), log);
-    let written = fs::create_dir_all(folder).and_then(|()| audit.logs.iter().try_for_each(write));
+    let written = audit.logs.iter().try_for_each(write);
     written.map_err(|error| file_error(folder, &error))
 }

@@ -5,10 +5,11 @@ use crate::traces;
 use causet_checkers::budget::Stop;
 use causet_formats as formats;
 use causet_formats::sidenotes::Sidenotes;
+use causet_harness::runner::OutFolder;
 use causet_lab::diagnosis::{DiagnosedRun, sealed_traces};
 use causet_report::outcome::Why;
 use causet_why::{CheckedAs, Inquiry, RunRecords};
-use std::fs::{self, File};
+use std::fs::File;
 use std::io::{self, BufWriter, Write};
 use std::path::Path;
 
@@ -21,7 +22,7 @@ pub fn explain_sealed(run: &DiagnosedRun, folder: Option<&Path>) -> Result<[Why;
     let whole = traces(&run.experiment, &run.run);
     let sealed = [true, false].map(|with_events| sealed_traces(&whole, with_events));
     let write = |folder: &Path| -> io::Result<()> {
-        fs::create_dir_all(folder)?;
+        let _claim = OutFolder::claim(folder, &["history.jsonl", "traces.otlp.jsonl"])?;
         let create = |name: &str| File::create(folder.join(name)).map(BufWriter::new);
         let (mut history, mut spans) = (create("history.jsonl")?, create("traces.otlp.jsonl")?);
         formats::by_id("jsonl").map_or(Ok(()), |format| format.write_history(&run.history, &mut history))?;

@@ -7,7 +7,7 @@ use causet_checkers::history::History;
 use causet_checkers::order::Sort;
 use causet_formats::sidenotes::Sidenotes;
 use causet_formats::{self as formats, json_text};
-use causet_harness::runner::{HISTORY_FILE, MANIFEST_FILE, RunManifest};
+use causet_harness::runner::{HISTORY_FILE, MANIFEST_FILE, OutFolder, RunManifest};
 use causet_lab::{self as lab, Experiment, FaultChoice, Judgement, Script, files};
 use causet_report::outcome::{
     Answer, CheckResult, Circumstances, FaultSummary, InputError, LabReport, MutantRow, Report, RunFailure, ScriptRun,
@@ -25,6 +25,9 @@ use std::io::{self, BufWriter, Write};
 use std::ops::RangeInclusive;
 use std::path::{Path, PathBuf};
 use std::sync::atomic::{AtomicU64, Ordering};
+
+/// The files of a simulated run.
+pub(super) const RUN_FILES: [&str; 4] = [HISTORY_FILE, "traces.otlp.jsonl", "truth.json", "run.toml"];
 
 /// What to do with a run beside checking it.
 #[derive(Clone, Debug, Default)]
@@ -369,12 +372,20 @@ fn write(
         Some(format) => format.write_spans(&traces(experiment, run), to),
         None => Ok(()),
     };
-    let files: [(&str, Writing<'_>); 4] = [
-        ("history.jsonl", Box::new(|to| files::write_history_of(experiment, run, to))),
-        ("traces.otlp.jsonl", Box::new(write_traces)),
-        ("truth.json", Box::new(|to| files::write_truth(experiment, run, judgement, to))),
-        ("run.toml", Box::new(|to| to.write_all(files::run_file(experiment).as_bytes()))),
+    let writings: [Writing<'_>; RUN_FILES.len()] = [
+        Box::new(|to| files::write_history_of(experiment, run, to)),
+        Box::new(write_traces),
+        Box::new(|to| files::write_truth(experiment, run, judgement, to)),
+        Box::new(|to| to.write_all(files::run_file(experiment).as_bytes())),
     ];
+
+    let _claim = match OutFolder::claim(folder, &RUN_FILES) {
+        Ok(claim) => claim,
+        Err(error) => {
+            report.errors.push(file_error(folder, &error));
+            return Vec::new();
+        }
+    };
 
     // The manifest of an earlier run would be taken for that of this one.
     let manifest = folder.join(MANIFEST_FILE);
@@ -385,9 +396,9 @@ fn write(
     }
 
     let mut written = Vec::new();
-    for (name, writing) in files {
+    for (name, writing) in RUN_FILES.into_iter().zip(writings) {
         let path = folder.join(name);
-        let result = fs::create_dir_all(folder).and_then(|()| OutputFile::create(&path)).and_then(|file| {
+        let result = OutputFile::create(&path).and_then(|file| {
             let mut to = BufWriter::with_capacity(1 << 20, file);
             writing(&mut to)?;
             to.into_inner()?.finish()
@@ -404,7 +415,9 @@ fn write(
 /// Writes only `run.toml`, which needs no run, and returns its path. The other files of an earlier run are removed, since
 /// they would be taken for those of this one.
 pub(super) fn write_run_file(folder: &Path, experiment: &Experiment) -> Result<String, InputError> {
-    for name in [HISTORY_FILE, MANIFEST_FILE, "traces.otlp.jsonl", "truth.json"] {
+    let names = [&RUN_FILES[..], &[MANIFEST_FILE]].concat();
+    let _claim = OutFolder::claim(folder, &names).map_err(|error| file_error(folder, &error))?;
+    for name in names {
         let path = folder.join(name);
         if path.exists() {
             fs::remove_file(&path).map_err(|error| file_error(&path, &error))?;
@@ -412,7 +425,7 @@ pub(super) fn write_run_file(folder: &Path, experiment: &Experiment) -> Result<S
     }
 
     let path = folder.join("run.toml");
-    let written = fs::create_dir_all(folder).and_then(|()| fs::write(&path, files::run_file(experiment)));
+    let written = fs::write(&path, files::run_file(experiment));
     written.map(|()| path.display().to_string()).map_err(|error| file_error(&path, &error))
 }
 

@@ -4,6 +4,7 @@
 use super::simulate::play_script;
 use crate::{Context, Done};
 use causet_checkers::history::History;
+use causet_harness::runner::OutFolder;
 use causet_lab::{Experiment, Exploration, FaultChoice, Script, explore, measure};
 use causet_report::outcome::{
     Answer, CheckResult, Circumstances, ExhaustiveRun, InputError, LabReport, Report, Sweep, SweepRow, Unknown,
@@ -12,6 +13,8 @@ use causet_systems::sim::faults::Fault;
 use std::fs;
 use std::ops::RangeInclusive;
 use std::path::Path;
+
+const SCRIPT_FILE: &str = "exhaustive.txt";
 
 /// Runs a small configuration in every order of its events. If one violates a property, its script is played, and written
 /// to `exhaustive.txt` in the folder.
@@ -35,8 +38,8 @@ pub fn simulate_exhaustively(of: &Exploration, folder: &Path, context: &Context)
         if let Some(LabReport::Script(script)) = report.lab.take() {
             found = Some(script);
         }
-        let path = folder.join("exhaustive.txt");
-        match fs::create_dir_all(folder).and_then(|()| fs::write(&path, text)) {
+        let path = folder.join(SCRIPT_FILE);
+        match OutFolder::claim(folder, &[SCRIPT_FILE]).and_then(|_claim| fs::write(&path, text)) {
             Ok(()) => files.push(path.display().to_string()),
             Err(why) => report.errors.push(error(&path.display().to_string(), why.to_string())),
         }

@@ -1,6 +1,7 @@
 //! The folder in which a run keeps its traces.
 
 use crate::pipeline::kept::{GITIGNORE, LOSSES, SET_ASIDE, STORE};
+use causet_harness::runner::OutFolder;
 use std::fs::{self, File, TryLockError};
 use std::io::{self, ErrorKind, Read};
 use std::path::{Path, PathBuf};
@@ -10,6 +11,7 @@ pub(super) struct RunFolder {
     pub store: PathBuf,
     /// An empty folder for the assertions of recorders, as an absolute path.
     pub assertions: PathBuf,
+    _claim: OutFolder,
     _lock: File,
 }
 
@@ -33,6 +35,7 @@ impl RunFolder {
             return Err(foreign());
         }
 
+        let claim = OutFolder::claim(folder, &[STORE])?;
         let store = folder.join(STORE);
         if store.exists() {
             fs::remove_dir_all(&store)?;
@@ -51,7 +54,7 @@ impl RunFolder {
         // `go test` skips a test whose variables have the same values as before, so each run has another name.
         let assertions = all_assertions.join(jiff::Timestamp::now().as_nanosecond().to_string());
         causet_formats::owner_only::create_folder(&assertions)?;
-        Ok(Self { store, assertions, _lock: lock })
+        Ok(Self { store, assertions, _claim: claim, _lock: lock })
     }
 }
 

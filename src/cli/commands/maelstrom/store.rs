@@ -1,8 +1,9 @@
 //! The folder `store`, which has the results of each test, and the web server that shows it.
 
 use crate::cli::notes;
-use crate::harness::{HISTORY_FILE, RunClock, RunManifest};
+use crate::harness::RunClock;
 use crate::report::moment;
+use causet_harness::runner::OutFolder;
 use std::fs::{self, File};
 use std::io::{self, BufRead, BufReader, Read, Write};
 use std::net::{IpAddr, TcpListener, TcpStream};
@@ -33,13 +34,7 @@ pub(super) fn folder(given: Option<&Path>, workload: &str) -> Result<PathBuf, St
     let name = format!("{time}.{:03}Z", now_ns / 1_000_000 % 1000);
     let (store, inside) = (Path::new(STORE), Path::new(workload).join(&name));
     let folder = given.map_or_else(|| store.join(&inside), Path::to_owned);
-    if folder.join(PAGE).exists() && RunManifest::beside(&folder.join(HISTORY_FILE)).is_none_or(|read| read.is_err()) {
-        return Err(format!(
-            "{}: `{PAGE}` is not from an earlier run; choose another folder with --out",
-            folder.display()
-        ));
-    }
-    fs::create_dir_all(&folder).map_err(|error| format!("{}: {error}", folder.display()))?;
+    OutFolder::claim(&folder, &[PAGE]).map_err(|error| format!("{}: {error}", folder.display()))?;
     #[cfg(unix)]
     for (link, target) in [(store.join("latest"), &*inside), (store.join(workload).join("latest"), Path::new(&name))] {
         // The links are a convenience, and tests that begin together may race for them.

@@ -17,6 +17,7 @@ use crate::cli::limits;
 use crate::harness::{ClusterUnderTest, Disruption, OperationSource, TrialPlan, workloads};
 use crate::maelstrom::{MaelstromCluster, NodeProgram, Topology};
 use crate::pipeline::{ClusterTest, Context, Guarantee};
+use causet_harness::runner::OutFolder;
 use causet_report::outcome::{Answer, InputError, RemarkKind, Report};
 use std::ffi::OsString;
 use std::path::{Path, PathBuf};
@@ -111,6 +112,11 @@ pub(in crate::cli) fn run(args: &Arguments, global: &Global) -> Result<u8, Strin
 
 fn perform(setup: Setup, args: &Arguments, context: &Context) -> Result<Report, String> {
     let Setup { test, mut cluster, source, caveat, warning } = setup;
+    if args.shrink.is_some() {
+        let out = &test.trial.out;
+        OutFolder::check(out, &[schedule::FILE_NAME]).map_err(|error| format!("{}: {error}", out.display()))?;
+    }
+
     let run = match trial::record(&test, &mut *cluster, source, context) {
         Err(message) if cluster.failure().is_some() => {
             let errors = vec![InputError { path: cluster.name(), position: None, message }];
