@@ -22,8 +22,6 @@ pub struct Restoration {
     pub redis: std::result::Result<(), ProvokeError>,
     /// The tables that the application was still writing when the wait ended.
     pub busy_tables: BTreeSet<String>,
-    /// What a restore leaves as it is, including what has only come with the run.
-    pub omissions: Vec<String>,
 }
 
 pub(crate) fn restore_first_state(database: &mut dyn Scratch) -> Result<()> {
@@ -40,11 +38,13 @@ impl Provocation<'_> {
         // Redis comes first, because workers may take further jobs from it.
         let redis = self.redis.as_mut().map_or(Ok(()), |redis| redis.restore_first_state()).map_err(ProvokeError::from);
         let database = self.database.has_log().and_then(|has_log| match has_log {
-            true => restore_first_state(self.database.as_mut()),
+            true => {
+                restore_first_state(self.database.as_mut()).and_then(|()| self.unlogged.verify(self.database.as_mut()))
+            }
             false if self.has_started_log => Err(ProvokeError::LogLost),
             false => Ok(()),
         });
-        Restoration { database, redis, busy_tables, omissions: self.database.omissions().unwrap_or_default() }
+        Restoration { database, redis, busy_tables }
     }
 
     /// A job that ran after the restore would change the rows again. Returns the tables that did not come to rest.

@@ -28,6 +28,10 @@ pub enum ProvokeError {
     SchemaChanged(Vec<String>),
     /// Why a change could not have been undone, and so was rejected.
     Irreversible(String),
+    /// What has changed, although the log does not cover it.
+    UnloggedChange(Vec<String>),
+    /// What the log does not cover, and still differs after the last restore.
+    LastingChange(Vec<String>),
     /// What the last restore had to leave as it was.
     NotRestored(Vec<String>),
     /// The log is that of other tables than the present ones.
@@ -96,6 +100,15 @@ impl fmt::Display for ProvokeError {
             ),
             Self::Irreversible(reason) => {
                 write!(to, "a change to the database was rejected, because it could not be undone: {reason}")
+            }
+            Self::UnloggedChange(names) => write!(
+                to,
+                "no further request was sent, because changes to these can't be undone between replays: {}; \
+                 leave out the tests that change them",
+                names.join(", ")
+            ),
+            Self::LastingChange(names) => {
+                write!(to, "the database is not as it was; changes to these can't be undone: {}", names.join(", "))
             }
             Self::NotRestored(names) => write!(
                 to,

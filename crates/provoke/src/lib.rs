@@ -64,7 +64,7 @@ use crate::redis::Redis;
 use causet_platform::database::DatabaseUrl;
 use causet_report::outcome::PairCoverage;
 use compare::Knowledge;
-use database::Scratch;
+use database::{Scratch, Unlogged};
 use error::Result;
 use http::{Application, Proxy};
 use recording::Recording;
@@ -159,6 +159,7 @@ impl ScratchDatabase<'_> {
 pub struct Provocation<'a> {
     database: Box<dyn Scratch>,
     has_started_log: bool,
+    unlogged: Unlogged,
     redis: Option<Redis>,
     application: Application,
     /// `None` after the recording.
@@ -206,6 +207,7 @@ impl<'a> Provocation<'a> {
         Ok(Self {
             database,
             has_started_log: false,
+            unlogged: Unlogged::default(),
             redis: scratch.redis.map(Redis::open).transpose()?,
             application,
             proxy,
@@ -224,6 +226,7 @@ impl<'a> Provocation<'a> {
     /// Starts the undo log, and records the requests of `test`. That gets the address of the proxy, and a function that says
     /// whether it should end early.
     pub fn record<T>(&mut self, test: impl FnOnce(&str, &dyn Fn() -> bool) -> T) -> Result<T> {
+        self.unlogged = Unlogged::read(self.database.as_mut())?;
         self.knowledge.catalog = self.database.install_log()?;
         self.has_started_log = true;
         self.watch_idle_application()?;
@@ -245,7 +248,10 @@ impl<'a> Provocation<'a> {
 
         // A changed table is the reason for whatever else has failed.
         match self.database.changed_tables()? {
-            changed if changed.is_empty() => self.database.check_rejections().and(result),
+            changed if changed.is_empty() => {
+                self.database.check_rejections()?;
+                self.unlogged.check(self.database.as_mut()).and(result)
+            }
             changed => Err(ProvokeError::SchemaChanged(changed)),
         }
     }
@@ -273,6 +279,7 @@ impl<'a> Provocation<'a> {
     fn stage<'s>(&'s mut self, observer: &'s dyn Observer) -> Served<'s> {
         Served {
             database: self.database.as_mut(),
+            unlogged: &self.unlogged,
             redis: self.redis.as_mut(),
             application: &self.application,
             runtime: self.runtime.handle(),

@@ -1,13 +1,13 @@
 //! Trials as the pairs of a report.
 
 use crate::compare::{
-    DifferenceKind, Disagreement, Gravity, Harm, Knowledge, Oddity, Order, Role, Specification, WrongResponse,
+    DifferenceKind, Disagreement, Gain, Gravity, Harm, Knowledge, Oddity, Order, Role, Specification, WrongResponse,
 };
 use crate::database::{Timing, Verb};
 use crate::http::MAX_BODY_BYTES;
 use crate::names::{released_name, released_route_of, route_of, without_secrets};
 use crate::recording::MAX_RECORDED_BYTES;
-use crate::rows::TableId;
+use crate::rows::{Catalog, TableId};
 use crate::stage::Meanwhile;
 use crate::trial::{Race, Trial, TrialResult};
 use crate::undecided::{Deviation, Undecided};
@@ -30,6 +30,22 @@ pub(crate) struct Party {
     pub position: u64,
     pub has_written: bool,
     pub is_reader: bool,
+}
+
+impl Party {
+    fn has_safe_method(&self) -> bool {
+        let method = self.name.split(' ').next().unwrap_or_default();
+        method.parse::<hyper::Method>().is_ok_and(|method| method.is_safe())
+    }
+}
+
+/// Whether a race of a GET only shows a page twice, whose first visit has an effect. A link that logs in is more than that.
+pub(crate) fn is_same_page(trial: &Trial, race: &Race, catalog: &Catalog) -> bool {
+    let statuses: BTreeSet<_> =
+        trial.serial.runs().flat_map(|run| run.responses.values()).map(|response| response.status).collect();
+    race.harm == Harm::WrongResponse(WrongResponse::DoubleSuccess)
+        && statuses.len() == 1
+        && trial.serial.gain(&race.concurrent.run, catalog) != Some(Gain::Session)
 }
 
 /// Describes one pair.
@@ -248,7 +264,10 @@ impl Describer<'_> {
         let outcome = race.harm.outcome();
         let pair = self.pair(outcome, &self.table_names(&race.harm.tables()));
         let released_forms = self.released_forms(trial, &pair);
-        let severity = Some(if outcome == PairOutcome::WrongData { Severity::High } else { Severity::Medium });
+        let has_gain = trial.serial.gain(&race.concurrent.run, catalog).is_some()
+            && !(self.first.has_safe_method() && is_same_page(trial, race, catalog));
+        let severity =
+            Some(if outcome == PairOutcome::WrongData || has_gain { Severity::High } else { Severity::Medium });
         TriedPair {
             released_forms,
             ..self.with_routes(filled!(ProvokedPair { race: Some(reported), severity, ..pair }))

@@ -116,7 +116,7 @@ impl<'a, 's> Search<'a, 's> {
         let entries = usable.iter().map(Candidate::entry).collect();
         let mut plan = Plan::new(entries, selection, self.options.nearby, self.stage.knowledge.logs.clone());
 
-        let mut result = self.stage.extend_gate().map(drop);
+        let mut result = self.stage.check_unlogged().and_then(|()| self.stage.extend_gate().map(drop));
         let mut done = 0;
         while let Some(pair) = plan.pop() {
             let describe = |search: &Self, reason| search.describer_of(pair, &usable).undecided(reason);
@@ -164,6 +164,9 @@ impl<'a, 's> Search<'a, 's> {
         if tried.may_blame_bookkeeping() && self.discover_bookkeeping(setting.scene.moment, &stranger)? {
             tried = self.try_with_jobs(&setting)?;
         }
+
+        // After such a change, the runs of the trial did not begin in the same state.
+        self.stage.check_unlogged()?;
 
         let Conducted { trial, result } = tried;
         if matches!(&result, TrialResult::Undecided(reason) if reason.is_mismatch()) && self.options.pair.is_empty() {

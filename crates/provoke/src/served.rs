@@ -3,7 +3,7 @@
 
 use crate::action::Action;
 use crate::compare::{Knowledge, Order, Response, Role, Run, Times};
-use crate::database::{GateState, Heartbeats, Pending, Scratch};
+use crate::database::{GateState, Heartbeats, Pending, Scratch, Unlogged};
 use crate::error::{ProvokeError, Result};
 use crate::http::{Application, Flight, Request};
 use crate::recording::Recording;
@@ -80,6 +80,7 @@ pub(crate) enum Settling {
 
 pub(crate) struct Served<'a> {
     pub database: &'a mut (dyn Scratch + 'static),
+    pub unlogged: &'a Unlogged,
     pub redis: Option<&'a mut Redis>,
     pub application: &'a Application,
     pub runtime: &'a Handle,
@@ -202,6 +203,10 @@ impl Served<'_> {
         }
         self.flights.clear();
         Ok(())
+    }
+
+    pub(crate) fn check_unlogged(&mut self) -> Result<()> {
+        self.unlogged.check(self.database)
     }
 
     fn check_stop(&self) -> Result<()> {

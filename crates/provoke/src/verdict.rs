@@ -29,14 +29,15 @@ pub type ReleasedForms = BTreeMap<String, Vec<Expectation>>;
 /// Puts the pairs into a report, the worst first. Those of one rank stay in the order of the search.
 ///
 /// As with races in traces, each race that counts is also an expectation of the gate, so that the verdict, the baseline and
-/// suppressions know it. Errors, wrong responses and the minor races of tests count if `fail_on` is medium or less.
+/// suppressions know it. Errors, wrong responses without a gain, and the minor races of tests count if `fail_on` is medium or less.
 pub fn add_pairs(report: &mut Report, mut pairs: Vec<TriedPair>, fail_on: Severity) -> ReleasedForms {
     pairs.order_by_key(|TriedPair { pair, spends, .. }| {
         let race = pair.race.as_ref().map(|race| (race.lasting_failure.is_none(), race.only_repeats_log));
         let mut differences = pair.race.iter().flat_map(|race| &race.differences);
         let only_repeats_rows = differences.all(|difference| difference.kind == RowDifferenceKind::ExtraRow);
         let is_mixed = pair.test.is_some() && !pair.is_twice;
-        (race.is_none(), pair.is_minor(), stake(pair, *spends), race, pair.outcome, is_mixed, only_repeats_rows)
+        let is_below_high = race.is_some() && pair.severity < Some(Severity::High);
+        (race.is_none(), is_below_high, stake(pair, *spends), race, pair.outcome, is_mixed, only_repeats_rows)
     });
 
     let gate = report.gate.get_or_insert_default();

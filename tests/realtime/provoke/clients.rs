@@ -223,3 +223,19 @@ fn a_job_that_only_sometimes_starts_twice_gives_no_pass() {
         site.provoke(&[], &[request], "").expect(3, "1 unstable");
     }
 }
+
+#[test]
+fn a_one_time_code_that_gives_two_tokens_fails() {
+    let Some(database) = Database::postgres() else { return };
+    database.connect().run("CREATE TABLE code (id int PRIMARY KEY, used int); INSERT INTO code VALUES (1, 0)");
+    let application = Application::start(&database, Workers::Many, |sql, _, _| {
+        if sql.run("SELECT used FROM code") != ["0"] {
+            return Ok(Reply::Status(403));
+        }
+        sql.rows("UPDATE code SET used = 1")?;
+        Ok(Reply::Text(format!(r#"{{"token": "{}"}}"#, sql.run("SELECT md5(random()::text)")[0])))
+    });
+
+    let site = Site { database, application };
+    site.provoke(&[], &["POST /redeem"], "").expect(1, "both requests get a secret");
+}

@@ -10,6 +10,7 @@ mod released;
 mod safety;
 mod twins;
 mod undo;
+mod unlogged;
 mod verified;
 
 use crate::kit::Launch;

@@ -22,7 +22,7 @@ fn run_all(database: &Database, statements: &[&str]) {
 }
 
 /// Starts a recording of an application whose requests run these statements.
-fn record(database: &Database, request: &'static [&str]) -> Recorder {
+pub(super) fn record(database: &Database, request: &'static [&str]) -> Recorder {
     let application = Application::start(database, Workers::Many, move |sql, _, _| {
         request.iter().try_for_each(|statement| sql.rows(statement).map(drop)).and(Ok(Reply::Status(200)))
     });
@@ -161,7 +161,8 @@ fn rules_that_bind_a_restore_on_postgres() {
 
     let recorder = record(&database, &[]);
     database.connect().run("SELECT lo_from_bytea(0, 'text'); GRANT SELECT ON item TO app");
-    recorder.finish().expect(4, "large objects, the grants");
+    recorder.finish().expect(2, "can't be undone: the grants, owner, comment or default of the table public.item");
+    assert_eq!(database.connect().run("SELECT count(*) FROM pg_largeobject_metadata"), ["0"]);
 }
 
 #[test]

@@ -9,6 +9,10 @@
 
 mod mysql;
 mod postgres;
+mod unlogged;
+
+use unlogged::Digests;
+pub(crate) use unlogged::Unlogged;
 
 use crate::error::{ProvokeError, Result};
 use crate::rows::{Catalog, Delta, Row, TableId};
@@ -113,6 +117,9 @@ pub(crate) trait Scratch: Send {
 
     /// Names what a restore leaves as it is.
     fn omissions(&mut self) -> Result<Vec<String>>;
+
+    /// The present state of what the log does not cover, as far as we can read it.
+    fn unlogged(&mut self) -> Result<Digests>;
 
     /// Starts the log. The present state is the first one, and the base.
     fn install_log(&mut self) -> Result<Catalog>;

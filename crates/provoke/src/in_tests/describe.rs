@@ -11,7 +11,7 @@ use super::rank::{Gravity, gravity};
 use super::released::{ReleasedRace, stand_ins};
 use super::remedy::{is_in_transaction, remedy};
 use super::window::{Access, Window};
-use crate::compare::{Gain, Harm, Knowledge, Order, Role, WrongResponse};
+use crate::compare::{Harm, Knowledge, Order, Role};
 use crate::results::{Describer, Party};
 use crate::rows::{ColumnId, RowChange};
 use crate::stage::{Halt, Staged};
@@ -168,12 +168,7 @@ fn add_stand_ins(findings: &mut [Finding], races: &[Race]) {
 
 /// A page that is shown twice is no double success, although only its first visit has an effect. A link that logs in is one.
 fn is_same_page(pair: &ForkedPair<'_>, trial: &Trial, race: &Race, names: &Names<'_>) -> bool {
-    let statuses: BTreeSet<_> =
-        trial.serial.runs().flat_map(|run| run.responses.values()).map(|response| response.status).collect();
-    race.harm == Harm::WrongResponse(WrongResponse::DoubleSuccess)
-        && names.first.is_safe()
-        && statuses.len() == 1
-        && trial.serial.gain(&race.concurrent.run, &pair.tables.knowledge.catalog) != Some(Gain::Session)
+    names.first.is_safe() && crate::results::is_same_page(trial, race, &pair.tables.knowledge.catalog)
 }
 
 /// The locks that took no row when their request ran alone, with their positions.

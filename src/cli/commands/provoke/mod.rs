@@ -73,7 +73,7 @@ pub(in crate::cli) struct Arguments {
     /// Without --app: run only this test, named as in the report; repeatable
     #[arg(long, value_name = "NAME", conflicts_with = "database")]
     test: Vec<String>,
-    /// With medium, the run also fails on errors, wrong responses and minor race conditions in tests
+    /// With medium, the run also fails on errors, all wrong responses and minor race conditions in tests
     #[arg(long, value_name = "SEVERITY", value_parser = args::severity, default_value = "high")]
     fail_on: Severity,
     /// Accept the race conditions that are found, and record them in causet-baseline.json
@@ -240,8 +240,7 @@ fn provoke(
     let listen = args.listen.unwrap_or((std::net::Ipv4Addr::LOCALHOST, 0).into());
     let mut provocation = Provocation::prepare(args.app.as_deref().unwrap_or_default(), scratch, listen, &observer)?;
 
-    let omissions = provocation.omissions()?;
-    warn_of_omissions(&omissions, context);
+    warn_of_omissions(&provocation.omissions()?, context);
 
     let mut report = Report { gate: Some(Gate::default()), ..Report::new(NAME) };
     report.pairs = Some(Vec::new());
@@ -272,8 +271,7 @@ fn provoke(
     report.cause = report.cause.take().or(context.stopped());
 
     context.begin("waiting for jobs, and restoring the database");
-    let mut restoration = provocation.restore(args.wait_for_jobs);
-    restoration.omissions.retain(|omission| !omissions.contains(omission));
+    let restoration = provocation.restore(args.wait_for_jobs);
     note_restoration(&mut report, restoration, context);
     Ok((report, released))
 }
@@ -285,7 +283,6 @@ fn warn_of_omissions(omissions: &[String], context: &Context) {
 }
 
 fn note_restoration(report: &mut Report, restoration: Restoration, context: &Context) {
-    warn_of_omissions(&restoration.omissions, context);
     if !restoration.busy_tables.is_empty() {
         let tables = Vec::from_iter(restoration.busy_tables).join(", ");
         let message = format!("jobs outlasted --wait-for-jobs, so these may change after the restore: {tables}");
@@ -295,7 +292,7 @@ fn note_restoration(report: &mut Report, restoration: Restoration, context: &Con
     match restoration.database {
         Ok(()) if report.cause.is_some() || !report.errors.is_empty() => context.note("restored the database"),
         Ok(()) => {}
-        Err(error @ (ProvokeError::NotRestored(_) | ProvokeError::LogLost)) => {
+        Err(error @ (ProvokeError::NotRestored(_) | ProvokeError::LastingChange(_) | ProvokeError::LogLost)) => {
             report.errors.push(own_error(error.to_string()));
         }
         Err(error) => {

@@ -14,7 +14,7 @@ mod remainder;
 mod schema;
 mod triggers;
 
-use super::{GateState, Heartbeats, Pending, Scratch, Session, Step, Verb, damaged_log, may_retry, number};
+use super::{Digests, GateState, Heartbeats, Pending, Scratch, Session, Step, Verb, damaged_log, may_retry, number};
 use crate::error::{ProvokeError, Result};
 use crate::rows::{Catalog, Delta, TableId};
 use causet_platform::database::DatabaseUrl;
@@ -401,6 +401,26 @@ impl Scratch for Mysql {
 
     fn omissions(&mut self) -> Result<Vec<String>> {
         Ok(objects::neighbors(&mut self.session)?.iter().map(|name| format!("the database {name}")).collect())
+    }
+
+    fn unlogged(&mut self) -> Result<Digests> {
+        let mut digests = Digests::new();
+        for database in objects::neighbors(&mut self.session)? {
+            let tables = self.session.values(&format!(
+                "SELECT TABLE_NAME FROM information_schema.TABLES
+                WHERE TABLE_SCHEMA = {} AND TABLE_TYPE = 'BASE TABLE' AND ENGINE <> 'PERFORMANCE_SCHEMA'",
+                literal(&database)
+            ))?;
+
+            for table in tables {
+                // Our user may be allowed to write a table, but not to read it.
+                let statement = format!("CHECKSUM TABLE {}.{}", identifier(&database), identifier(&table));
+                if let Some([_, checksum]) = self.session.records(&statement).unwrap_or_default().pop() {
+                    digests.insert(format!("the table {database}.{table}"), checksum);
+                }
+            }
+        }
+        Ok(digests)
     }
 
     fn install_log(&mut self) -> Result<Catalog> {

@@ -1,4 +1,4 @@
--- The undo log and the gate. It follows the view `causet_provoke.current_tables`, `objects.sql` and `restore.sql`.
+-- The undo log and the gate. It follows the view `causet_provoke.current_tables`, `objects.sql`, `large_objects.sql` and `restore.sql`.
 --
 -- Advisory locks have the key (1667331443, n): n = 0 belongs to the run, and the others are the ticks of the gate.
 -- Nothing that runs in a session of the application calls nextval(), which would change what lastval() returns.
@@ -277,7 +277,7 @@ BEGIN
         );
     END LOOP;
 
-    FOREACH own IN ARRAY ARRAY['tables', 'pending', 'kept', 'sequences', 'objects', 'checksums'] LOOP
+    FOREACH own IN ARRAY ARRAY['tables', 'pending', 'kept', 'sequences', 'objects', 'large_objects', 'checksums'] LOOP
         EXECUTE format(
             'CREATE TRIGGER protect BEFORE DELETE OR TRUNCATE ON causet_provoke.%1$I '
             'EXECUTE FUNCTION causet_provoke.protect_log();'

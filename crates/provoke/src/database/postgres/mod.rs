@@ -1,19 +1,24 @@
 //! PostgreSQL 12 and later. The log and the gate are in the schema `causet_provoke`, which `install.sql` explains.
-//! `restore.sql` restores the rows, and `objects.sql` the schema. `guard.sql` rejects the changes that they could not undo.
+//! `restore.sql` restores the rows, `objects.sql` the schema, and `large_objects.sql` the large objects. `guard.sql` rejects the
+//! changes that they could not undo.
 //!
-//! Names of tables never pass through here into SQL: statements take oids, and the server quotes the names.
+//! Names of tables never pass through here into SQL: statements take oids, and the server quotes the names, also
+//! in the queries of `unlogged.sql`.
 
 mod record;
 
-use super::{GateState, Heartbeats, Pending, Scratch, Session, Step, damaged_log, may_retry, number};
+use super::{Digests, GateState, Heartbeats, Pending, Scratch, Session, Step, damaged_log, may_retry, number};
 use crate::error::{ProvokeError, Result};
 use crate::rows::{Catalog, Column, ColumnId, Delta, Row, Table, TableId, ValueKind};
+use std::collections::BTreeSet;
 use std::time::{Duration, Instant};
 
 const TABLES: &str = include_str!("tables.sql");
 const RESTORE: &str = include_str!("restore.sql");
 const GUARD: &str = include_str!("guard.sql");
-const ATTRIBUTES: &str = include_str!("attributes.sql");
+const LARGE_OBJECTS: &str = include_str!("large_objects.sql");
+/// A foreign table may be huge, or its server may be down.
+const FIRST_DIGEST_TIMEOUT: &str = "10s";
 /// The first half of the key of our advisory locks, as in `install.sql`.
 const LOCK_CLASS: i32 = 1_667_331_443;
 /// lock_not_available, deadlock_detected, serialization_failure, unique_violation and exclusion_violation: the application has
@@ -37,8 +42,8 @@ pub(super) struct Postgres {
     roots: Vec<Root>,
     /// The tick that the gate holds.
     closed_at: Option<i64>,
-    /// The result of `attributes.sql` when the log was started.
-    first_attributes: Option<String>,
+    /// What `unlogged.sql` names, but could not be read at first; `None` before that attempt.
+    unwatched: Option<BTreeSet<String>>,
 }
 
 /// A table that is no partition.
@@ -100,7 +105,7 @@ impl Postgres {
         if session.value(&format!("SELECT pg_try_advisory_lock({LOCK_CLASS}, 0)"))? != "t" {
             return Err(ProvokeError::Busy);
         }
-        Ok(Self { session, roots: Vec::new(), closed_at: None, first_attributes: None })
+        Ok(Self { session, roots: Vec::new(), closed_at: None, unwatched: None })
     }
 
     /// Runs statements as one transaction, and again while the application is in their way.
@@ -201,26 +206,40 @@ impl Scratch for Postgres {
     }
 
     fn omissions(&mut self) -> Result<Vec<String>> {
-        let mut omissions = self.session.values(
+        self.session.values(
             "SELECT format(CASE relkind WHEN 'm' THEN 'the materialized view %s' ELSE 'the foreign table %s' END, oid::regclass)
             FROM pg_class WHERE relkind IN ('m', 'f')
             UNION ALL SELECT format('the table %s of an extension', objid::regclass) FROM pg_depend JOIN pg_class ON oid = objid
             WHERE classid = 'pg_class'::regclass AND deptype = 'e' AND relkind = 'r'
-            UNION ALL SELECT 'large objects' WHERE EXISTS (SELECT FROM pg_largeobject_metadata)
             UNION ALL SELECT 'tables that the command alters or drops, which only a superuser can prevent'
             WHERE current_setting('is_superuser') = 'off'",
-        )?;
-        if let Some(first) = &self.first_attributes
-            && *first != self.session.value(ATTRIBUTES)?
-        {
-            omissions.push("the grants, owners, comments and defaults of the schema".to_owned());
+        )
+    }
+
+    fn unlogged(&mut self) -> Result<Digests> {
+        let attributes = self.session.records(include_str!("attributes.sql"))?;
+        let mut digests: Digests = attributes.into_iter().map(|[name, value]| (name, value)).collect();
+
+        let is_first = self.unwatched.is_none();
+        let timeout = if is_first { FIRST_DIGEST_TIMEOUT } else { "0" };
+        let mut unwatched = self.unwatched.clone().unwrap_or_default();
+        for [name, query] in self.session.records(include_str!("unlogged.sql"))? {
+            if unwatched.contains(&name) {
+                continue;
+            }
+            match self.insist_on_values(&format!("SET LOCAL statement_timeout = '{timeout}'; {query}")) {
+                Ok(digest) => drop(digests.insert(name, digest.concat())),
+                Err(_) if is_first => drop(unwatched.insert(name)),
+                Err(error) => return Err(error),
+            }
         }
-        Ok(omissions)
+
+        self.unwatched = Some(unwatched);
+        Ok(digests)
     }
 
     fn install_log(&mut self) -> Result<Catalog> {
-        self.first_attributes = Some(self.session.value(ATTRIBUTES)?);
-        let install = [include_str!("objects.sql"), RESTORE, include_str!("install.sql")].concat();
+        let install = [include_str!("objects.sql"), LARGE_OBJECTS, RESTORE, include_str!("install.sql")].concat();
 
         // The checksums come last, when the new triggers have locked the tables against writes.
         self.insist(&format!(

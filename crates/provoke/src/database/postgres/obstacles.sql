@@ -7,6 +7,11 @@ FROM tables JOIN pg_class ON oid = relation
 WHERE NOT pg_has_role(relowner, 'USAGE')
 HAVING count(*) > 0
 UNION ALL
+SELECT format('the role %I does not own all large objects, such as %s', current_user, min(oid))
+FROM pg_largeobject_metadata
+WHERE NOT pg_has_role(lomowner, 'USAGE')
+HAVING count(*) > 0
+UNION ALL
 SELECT format('row-level security hides rows of %s from the role %I', string_agg(name, ', ' ORDER BY name), current_user)
 FROM tables JOIN pg_class ON oid = relation
 WHERE pg_has_role(relowner, 'USAGE') AND row_security_active(relation)

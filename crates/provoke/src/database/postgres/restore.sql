@@ -281,6 +281,10 @@ BEGIN
         SELECT name FROM causet_provoke.changed_objects
         WHERE restores_objects OR earlier.objects IS NULL OR name = ANY (earlier.objects) ORDER BY name
     );
+    -- The log of a release before 0.1.9 has no copy of them. Rows that are left may refer to a new one.
+    IF to_regclass('causet_provoke.large_objects') IS NOT NULL THEN
+        left_objects := left_objects || ARRAY(SELECT causet_provoke.restore_large_objects(earlier.objects, left_roots = '{}'));
+    END IF;
     TRUNCATE causet_provoke.remainder;
     INSERT INTO causet_provoke.remainder VALUES (left_roots, left_objects);
 
