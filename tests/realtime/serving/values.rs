@@ -65,6 +65,13 @@ fn paxos_rejects_null_and_names_that_share_an_instance() {
         assert!(client.say(command).starts_with("-ERR"), "{command}");
     }
     client.converse(&[(r#"CALL propose "k7" true"#, "true"), ("CALL learn 7", "true")]);
+
+    for name in [r#""color""#, r#""lock7""#, r#""k07""#, r#""""#, "[7]"] {
+        for command in [format!("CALL propose {name} 11"), format!("CALL learn {name}")] {
+            assert!(client.say(&command).starts_with("-ERR"), "{command}");
+        }
+    }
+    client.converse(&[("CALL propose 0 22", "22")]);
 }
 
 #[test]

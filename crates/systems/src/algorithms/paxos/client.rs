@@ -52,8 +52,8 @@ fn instance(operation: &ClientOperation) -> u64 {
     name.trim_start_matches(|c: char| !c.is_ascii_digit()).parse().unwrap_or(0)
 }
 
-/// Whether the key is `7` or `"k7"`. Other names share instances, so that `"color"` would return the value of `"size"`. They
-/// remain valid for integers, because stored decisions have them.
+/// Whether the key is `7` or `"k7"`. Other names share instances, so that `"color"` would return the value of `"size"`. A
+/// server rejects them; the simulator takes them for integers, since a script may call its only key `x`.
 fn has_own_instance(operation: &ClientOperation) -> bool {
     match &operation.key {
         None | Some(Value::Int(_)) => true,
@@ -68,6 +68,9 @@ impl Process for Client {
 
     fn step(&mut self, input: NodeInput<Message, Record>, effects: &mut Effects<'_, Message, Record>) {
         match input {
+            NodeInput::Invoke(operation) if self.setup.is_served() && !has_own_instance(&operation) => {
+                effects.complete(Response::Fail);
+            }
             NodeInput::Invoke(operation) => {
                 let value = match (&*operation.function, &operation.input) {
                     ("propose", Value::Int(number)) => Some(Choice::Int(*number)),
