@@ -193,6 +193,19 @@ fn the_command_of_a_client_that_has_gone_is_given_up() {
 }
 
 #[test]
+fn the_pipeline_of_a_client_that_has_gone_is_given_up() {
+    let data = Desk::new();
+    let mut servers = cluster("raft", &data, &[]);
+    servers.truncate(1);
+    let mut client = servers[0].connect();
+
+    // This is more than the server reads at once.
+    client.0.get_mut().write_all("SET key value\r\n".repeat(1000).as_bytes()).unwrap();
+    client.0.get_ref().shutdown(std::net::Shutdown::Write).unwrap();
+    assert_eq!(client.reply(), b"");
+}
+
+#[test]
 fn a_bad_request_ends_only_its_connection() {
     let data = Desk::new();
     let server = Server::start(&mut serve("raft", &data, &[]));

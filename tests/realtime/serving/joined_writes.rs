@@ -112,6 +112,18 @@ fn they_outlast_an_outage_that_is_longer_than_the_patience_for_one_write() {
     assert_eq!(client.ready().say("GET key"), "20");
 }
 
+/// The server can't see whether such a client has closed its connection.
+#[test]
+fn a_pipeline_that_fills_the_connection_has_the_patience_of_one_write() {
+    let mut team = Team::with_value("cache", "old");
+    let mut client = team.client(1);
+    (2..=3).for_each(|server| team.kill(server));
+
+    client.0.get_mut().write_all("SET key new\r\n".repeat(4000).as_bytes()).unwrap();
+    let reply = String::from_utf8(client.reply()).unwrap();
+    assert!(reply.contains("UNKNOWN"), "{reply}");
+}
+
 /// An attribute of each span of an operation, in the order of their starts.
 fn recorded(spans: &[Value], attribute: &str) -> Vec<String> {
     let mut found = Vec::new();

@@ -18,7 +18,7 @@ use crate::node::{ClientOperation, Response, SystemInfo};
 use std::path::PathBuf;
 use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
 use std::time::Duration;
-use tokio::io::{AsyncReadExt, AsyncWriteExt};
+use tokio::io::{AsyncReadExt, AsyncWriteExt, Interest};
 use tokio::net::tcp::ReadHalf;
 use tokio::net::{TcpListener, TcpStream};
 use tokio::sync::{Semaphore, mpsc, oneshot};
@@ -38,6 +38,8 @@ pub(super) const PATIENCE: Duration = Duration::from_secs(30);
 
 /// A client that only closes its side after a command, as `nc` does, gets a reply that takes no longer than this.
 const ABANDONED: Duration = Duration::from_secs(1);
+/// How often a connection with unread bytes is asked whether it has been closed.
+const CLOSE_POLL_PERIOD: Duration = Duration::from_millis(50);
 
 /// What the connections of a process share.
 pub(super) struct Gateway {
@@ -228,19 +230,20 @@ impl Session {
             let mut used = 0;
             while !self.ends {
                 let most = if self.is_admitted { gateway.largest_request() } else { SMALL };
+                let began = tokio::time::Instant::now();
                 match resp::request(&input[used..], most) {
                     Ok(None) => break,
                     Ok(Some((words, length))) => {
                         used += length;
                         if self.is_admitted {
-                            until = tokio::time::Instant::now() + PATIENCE;
+                            until = began + PATIENCE;
                         }
                         let may_be_abandoned =
                             words.first().is_some_and(|name| !name.eq_ignore_ascii_case(b"MAPREDUCE"));
                         used += tokio::select! {
                             biased;
-                            further = self.respond(&words, &input[used..], &mut output) => further,
-                            () = abandoned(stream), if may_be_abandoned => return None,
+                            further = self.respond(&words, &input[used..], stream.as_ref(), &mut output) => further,
+                            () = abandoned(stream.as_ref()), if may_be_abandoned => return None,
                         };
                     }
                     Err(why) => {
@@ -248,7 +251,8 @@ impl Session {
                         Frame::Error(format!("ERR Protocol error: {why}")).write(self.version, &mut output);
                     }
                 }
-                if output.len() > SMALL {
+                // The end of a connection may be stuck behind a long pipeline. A reply makes a closed client reset it.
+                if output.len() > SMALL || began.elapsed() > ABANDONED {
                     outbox.send(std::mem::take(&mut output)).await?;
                 }
             }
@@ -260,7 +264,7 @@ impl Session {
 
     /// Appends the reply to a command, and to those in the input after it that share its operation. Returns how many bytes
     /// of that input are done.
-    async fn respond(&mut self, words: &[Vec<u8>], after: &[u8], output: &mut Vec<u8>) -> usize {
+    async fn respond(&mut self, words: &[Vec<u8>], after: &[u8], stream: &TcpStream, output: &mut Vec<u8>) -> usize {
         // A caller's span is the parent of one command only.
         let may_join = self.is_admitted && self.multi.is_none() && self.parent.is_none();
         if may_join
@@ -278,7 +282,7 @@ impl Session {
         let gateway = self.gateway.clone();
         if may_join && let Some(run) = self.write_run(words, after, &gateway.joined_bytes) {
             let done = run.end;
-            self.write_together(run, output).await;
+            self.write_together(run, stream, output).await;
             return done;
         }
 
@@ -319,10 +323,10 @@ pub(super) async fn linger(mut stream: TcpStream) -> Option<()> {
 
 /// Returns when a client has closed its connection while a command takes long. Otherwise the commands of clients that
 /// time out and connect again would pile up, and keep each other from ending.
-async fn abandoned(stream: &mut ReadHalf<'_>) {
+async fn abandoned(stream: &TcpStream) {
     sleep(ABANDONED).await;
-    let mut byte = [0];
-    if stream.peek(&mut byte).await.is_ok_and(|length| length > 0) {
-        std::future::pending::<()>().await;
+    // The rest of a pipeline may be unread, so only the socket's state shows the end.
+    while stream.ready(Interest::READABLE).await.is_ok_and(|ready| !ready.is_read_closed()) {
+        sleep(CLOSE_POLL_PERIOD).await;
     }
 }

@@ -99,7 +99,7 @@ fn too_large() -> String {
     format!("ERR the values have more than {MAX_READ_BYTES} bytes; ask for fewer keys")
 }
 
-fn output(response: Response) -> Result<Value, String> {
+pub(super) fn output(response: Response) -> Result<Value, String> {
     match response {
         Response::Ok(output) => Ok(output),
         Response::Fail => Err(FAILED.to_owned()),

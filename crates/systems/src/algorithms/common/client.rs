@@ -15,7 +15,7 @@ const ATTEMPT: u64 = 200 * MILLISECOND;
 /// The pause before the next attempt if the leader is unknown or busy.
 const PAUSE: u64 = 20 * MILLISECOND;
 /// After this time, the client gives up the operation.
-const PATIENCE: u64 = 4000 * MILLISECOND;
+pub(crate) const PATIENCE: u64 = 4000 * MILLISECOND;
 /// The probability of an attempt at a random server although the leader is known.
 const ANYBODY: f64 = 0.1;
 const TIMER: Timer = Timer::new("attempt");
