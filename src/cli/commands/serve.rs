@@ -69,7 +69,7 @@ pub(in crate::cli) struct Arguments {
     /// Maximum clock error; spanner's commit wait is twice as long
     #[arg(long, value_name = "DURATION", value_parser = duration, default_value = "7ms")]
     clock_uncertainty: Duration,
-    /// Export spans to this OTLP endpoint, with OTEL_EXPORTER_OTLP_HEADERS and OTEL_EXPORTER_OTLP_TIMEOUT
+    /// Export spans to this OTLP endpoint, with the standard variables such as OTEL_EXPORTER_OTLP_HEADERS
     #[arg(long, value_name = "URL", group = "spans", help_heading = "Tracing")]
     otlp: Option<String>,
     /// Protocol of the --otlp endpoint [default: as in OTEL_EXPORTER_OTLP_PROTOCOL, else http]
@@ -117,6 +117,8 @@ pub(in crate::cli) fn run(args: &Arguments, global: &Global) -> Result<u8, Strin
         options.spans.push(SpanTarget::Otlp { url: url.clone(), headers: variables.headers });
         options.otlp_protocol = variables.protocol;
         options.otlp_timeout = variables.timeout;
+        options.otlp_gzip = variables.gzip;
+        options.resource_attributes = variables.resource_attributes;
     }
     let mut without_progress = global.clone();
     without_progress.quiet = true;

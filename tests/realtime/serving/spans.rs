@@ -208,6 +208,27 @@ fn the_standard_variables_set_headers_and_timeout() {
 }
 
 #[test]
+fn resource_attributes_are_sent_and_an_oversized_response_loses_spans() {
+    let listener = TcpListener::bind("127.0.0.1:0").unwrap();
+    let url = format!("http://{}", listener.local_addr().unwrap());
+    let data = Desk::new();
+    let mut command = serve("raft", &data, &["--otlp", &url]);
+    command.env("OTEL_RESOURCE_ATTRIBUTES", "region=far%20north,service.instance.id=everyone");
+    let server = Server::start(&mut command);
+
+    let mut export = Export::accept(&listener);
+    let body = String::from_utf8_lossy(&export.body);
+    assert!(body.contains("far north") && !body.contains("everyone"), "{body}");
+    export.answer(200, &vec![0; (4 << 20) + 1]);
+    assert_eq!(server.connect().ready().say("SET k v"), "+OK");
+    assert!(receive(&listener, Some(200)) != export.body);
+
+    drop(listener);
+    let said = server.terminate();
+    assert!(said.contains("spans are lost") && said.contains("the answer has more than 4194304 bytes"), "{said}");
+}
+
+#[test]
 fn malformed_headers_are_not_quoted_and_matter_only_with_the_flag() {
     let listener = TcpListener::bind("127.0.0.1:0").unwrap();
     let url = format!("http://{}", listener.local_addr().unwrap());

@@ -9,7 +9,7 @@ use super::span::{Event, SERVER_BITS, Span};
 use super::{ServeOptions, ServerNews, SpanTarget, Tell};
 use crate::formats::json_text;
 use crate::formats::traces::otlp::{export_request, json_write};
-use crate::node::record::attributes::{ExactPlace, clock_pairs, operation_pairs, resource};
+use crate::node::record::attributes::{ExactPlace, clock_pairs, operation_pairs, resource_with};
 use crate::node::record::{SpanRole, attributes};
 use crate::node::{Cluster, Declared, Promise, SystemInfo};
 use crate::store::{NewLink, NewScope, NewSpan, SpanStore, StoreBuilder};
@@ -65,7 +65,13 @@ impl Exporter {
         let sinks: Vec<Sink> = options.spans.iter().map(open).collect::<Result<_, _>>()?;
         let is_eager = options.sample >= 1.0 && sinks.iter().all(|sink| matches!(sink, Sink::File(..)));
         let (queue, tell) = (Arc::new(Queue::default()), tell.clone());
-        let origin = Origin { system: about.entry.id, promises: about.promises(&options.options), layout, incarnation };
+        let origin = Origin {
+            system: about.entry.id,
+            promises: about.promises(&options.options),
+            layout,
+            incarnation,
+            attributes: options.resource_attributes.clone(),
+        };
         let of_thread = queue.clone();
         let thread = std::thread::spawn(move || {
             work(&of_thread, sinks, &origin, if is_eager { SHORT_PAUSE } else { PAUSE }, &tell);
@@ -144,6 +150,7 @@ impl Sink {
         match target {
             SpanTarget::Otlp { url, headers } => {
                 let endpoint = Endpoint::new(url, headers, options.otlp_protocol, options.otlp_timeout)?;
+                let endpoint = if options.otlp_gzip { endpoint.with_gzip() } else { endpoint };
                 Ok(Self::Otlp(Box::new(endpoint), Backlog::default()))
             }
             SpanTarget::File(path) => {
@@ -217,6 +224,8 @@ struct Origin {
     promises: &'static [Promise],
     layout: Layout,
     incarnation: u32,
+    /// Further attributes of its resources.
+    attributes: Vec<(String, String)>,
 }
 
 impl Origin {
@@ -226,7 +235,8 @@ impl Origin {
         let name = store.string("causet-serve");
         let scope = store.scope(NewScope { name, ..NewScope::default() });
         for (service, of_clients) in [(self.system.to_owned(), false), (format!("{}-client", self.system), true)] {
-            let resource = resource(&service, &format!("n{}", self.layout.me), self.incarnation.into(), &mut store);
+            let instance = format!("n{}", self.layout.me);
+            let resource = resource_with(&service, &instance, self.incarnation.into(), &self.attributes, &mut store);
             for span in spans.iter().filter(|span| (role(span) == SpanRole::Client) == of_clients) {
                 span.events.iter().for_each(|event| add_event(event, self.layout.cluster(), &mut store));
                 let span = new_span(span, self, is_bounded, &mut store);

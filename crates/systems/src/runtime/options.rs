@@ -97,6 +97,12 @@ pub struct ServeOptions {
     /// How long one request to that receiver may take.
     #[doc(hidden)]
     pub otlp_timeout: Duration,
+    /// Whether those requests are compressed with gzip.
+    #[doc(hidden)]
+    pub otlp_gzip: bool,
+    /// Further attributes of the resource of each span.
+    #[doc(hidden)]
+    pub resource_attributes: Vec<(String, String)>,
     /// The share of the traces that is kept, above 0 and at most 1.
     pub sample: f64,
     /// How far the clock may be from the true time.
@@ -127,6 +133,8 @@ impl ServeOptions {
             spans: Vec::new(),
             otlp_protocol: OtlpProtocol::Http,
             otlp_timeout: super::otlp::DEFAULT_TIMEOUT,
+            otlp_gzip: false,
+            resource_attributes: Vec::new(),
             sample: 1.0,
             clock_uncertainty: Duration::from_millis(7),
             files: None,

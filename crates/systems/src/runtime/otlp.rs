@@ -5,15 +5,17 @@
 
 use super::backlog::ExportError;
 use base64::Engine;
-use base64::prelude::BASE64_STANDARD_NO_PAD;
+use base64::prelude::{BASE64_STANDARD, BASE64_STANDARD_NO_PAD};
 use causet_platform::net;
 use causet_platform::net::http::HttpConnection;
 use causet_platform::net::otlp::{OtlpResponse, RpcStatus, grpc_frame};
-use flate2::read::{MultiGzDecoder, ZlibDecoder};
-use http_body_util::{BodyExt, Limited};
+use flate2::Compression;
+use flate2::read::{GzEncoder, MultiGzDecoder, ZlibDecoder};
+use http_body_util::{BodyExt, LengthLimitError, Limited};
 use hyper::body::Bytes;
 use hyper::header::{
-    ACCEPT_ENCODING, CONTENT_ENCODING, CONTENT_TYPE, DATE, HOST, HeaderName, HeaderValue, RETRY_AFTER, TE, USER_AGENT,
+    ACCEPT_ENCODING, AUTHORIZATION, CONTENT_ENCODING, CONTENT_TYPE, DATE, HOST, HeaderName, HeaderValue, RETRY_AFTER,
+    TE, USER_AGENT,
 };
 use hyper::{HeaderMap, Request, Response, Uri};
 use percent_encoding::percent_decode;
@@ -51,8 +53,15 @@ pub(super) struct Endpoint {
     target: Uri,
     headers: HeaderMap,
     timeout: Duration,
+    uses_gzip: bool,
     /// The connection of the last request, if that got a response.
     kept: Option<KeptConnection>,
+}
+
+enum Answer {
+    Whole(Response<Bytes>),
+    /// Its body is above [`MAX_RESPONSE_BYTES`].
+    Oversized,
 }
 
 /// The runtime drives the connection only during a request, and closes it when it is dropped.
@@ -68,23 +77,25 @@ impl Endpoint {
         protocol: OtlpProtocol,
         timeout: Duration,
     ) -> Result<Self, String> {
+        let shown = if url.contains('@') { "the URL".to_owned() } else { format!("`{url}`") };
         let malformed = || match protocol {
-            OtlpProtocol::Http => format!("`{url}`: expected a URL of OTLP over HTTP, such as http://127.0.0.1:4318"),
+            OtlpProtocol::Http => format!("{shown}: expected a URL of OTLP over HTTP, such as http://127.0.0.1:4318"),
             OtlpProtocol::Grpc => {
                 format!(
-                    "`{url}`: expected a URL of OTLP over gRPC without a path or query, such as http://127.0.0.1:4317"
+                    "{shown}: expected a URL of OTLP over gRPC without a path or query, such as http://127.0.0.1:4317"
                 )
             }
         };
         let uri = url.parse::<Uri>().ok().filter(|uri| uri.scheme_str() == Some("http")).ok_or_else(malformed)?;
         let authority = uri.authority().ok_or_else(malformed)?;
+        let (user_info, host) = authority.as_str().rsplit_once('@').unwrap_or(("", authority.as_str()));
         let address = format!("{}:{}", authority.host(), authority.port_u16().unwrap_or(80));
         let path = uri.path().trim_end_matches('/');
 
         let mut headers = HeaderMap::new();
         let target = match protocol {
             OtlpProtocol::Http => {
-                headers.insert(HOST, HeaderValue::from_str(authority.as_str()).map_err(|_| malformed())?);
+                headers.insert(HOST, HeaderValue::from_str(host).map_err(|_| malformed())?);
                 headers.insert(CONTENT_TYPE, HeaderValue::from_static("application/x-protobuf"));
                 headers.insert(ACCEPT_ENCODING, HeaderValue::from_static(ACCEPTED_ENCODINGS));
                 let query = uri.query().map(|query| format!("?{query}")).unwrap_or_default();
@@ -108,17 +119,45 @@ impl Endpoint {
             value.set_sensitive(true);
             headers.append(name, value);
         }
+        if !user_info.is_empty() {
+            headers.entry(AUTHORIZATION).or_insert(basic_credentials(user_info).ok_or_else(malformed)?);
+        }
         headers.entry(USER_AGENT).or_insert(HeaderValue::from_static(EXPORTER));
 
-        Ok(Self { protocol, address, target: target.parse().map_err(|_| malformed())?, headers, timeout, kept: None })
+        let target = target.parse().map_err(|_| malformed())?;
+        Ok(Self { protocol, address, target, headers, timeout, uses_gzip: false, kept: None })
     }
 
-    pub(super) fn export(&mut self, body: Bytes) -> Result<(), ExportError> {
-        let body = if self.protocol == OtlpProtocol::Grpc { grpc_frame(&body).into() } else { body };
-        let response = self.exchange(&body).map_err(|error| ExportError::Retryable {
-            reason: format!("{}: {error}", self.address),
-            retry_after: Duration::ZERO,
+    pub(super) fn with_gzip(mut self) -> Self {
+        let name = match self.protocol {
+            OtlpProtocol::Http => CONTENT_ENCODING,
+            OtlpProtocol::Grpc => HeaderName::from_static("grpc-encoding"),
+        };
+        self.headers.insert(name, HeaderValue::from_static("gzip"));
+        Self { uses_gzip: true, ..self }
+    }
+
+    /// The body of the request for a message.
+    fn encode(&self, mut message: Bytes) -> io::Result<Bytes> {
+        if self.uses_gzip {
+            let mut compressed = Vec::new();
+            GzEncoder::new(&message[..], Compression::fast()).read_to_end(&mut compressed)?;
+            message = compressed.into();
+        }
+        if self.protocol == OtlpProtocol::Http {
+            return Ok(message);
+        }
+
+        let mut frame = grpc_frame(&message);
+        frame[0] = self.uses_gzip.into();
+        Ok(frame.into())
+    }
+
+    pub(super) fn export(&mut self, message: Bytes) -> Result<(), ExportError> {
+        let answer = self.encode(message).and_then(|body| self.exchange(&body)).map_err(|error| {
+            ExportError::Retryable { reason: format!("{}: {error}", self.address), retry_after: Duration::ZERO }
         })?;
+        let Answer::Whole(response) = answer else { return Err(self.oversized()) };
 
         match self.protocol {
             OtlpProtocol::Http => self.http_outcome(&response),
@@ -127,7 +166,7 @@ impl Endpoint {
     }
 
     /// Sends a request within the timeout, and keeps the connection if there is a response.
-    fn exchange(&mut self, body: &Bytes) -> io::Result<Response<Bytes>> {
+    fn exchange(&mut self, body: &Bytes) -> io::Result<Answer> {
         let (runtime, earlier) = match self.kept.take() {
             Some(kept) => (kept.runtime, Some(kept.connection)),
             None => (tokio::runtime::Builder::new_current_thread().enable_all().build()?, None),
@@ -150,7 +189,9 @@ impl Endpoint {
         };
 
         let (connection, response) = result?;
-        self.kept = Some(KeptConnection { connection, runtime });
+        if matches!(response, Answer::Whole(_)) {
+            self.kept = Some(KeptConnection { connection, runtime });
+        }
         Ok(response)
     }
 
@@ -164,21 +205,28 @@ impl Endpoint {
     }
 
     /// The response has its trailers among its headers, where gRPC puts them itself if there is no message.
-    async fn post(&self, connection: &mut HttpConnection, body: Bytes) -> io::Result<Response<Bytes>> {
+    async fn post(&self, connection: &mut HttpConnection, body: Bytes) -> io::Result<Answer> {
         let mut request = Request::post(&self.target).body(body).map_err(io::Error::other)?;
         *request.headers_mut() = self.headers.clone();
 
         let (mut head, body) = connection.begin(request).await.map_err(io::Error::other)?.into_parts();
         let body = match Limited::new(body, MAX_RESPONSE_BYTES).collect().await {
             Ok(body) => body,
+            Err(error) if error.is::<LengthLimitError>() => return Ok(Answer::Oversized),
             // The status is known, and the body would only add details.
             Err(_) if self.protocol == OtlpProtocol::Http || head.headers.contains_key("grpc-status") => {
-                return Ok(Response::from_parts(head, Bytes::new()));
+                return Ok(Answer::Whole(Response::from_parts(head, Bytes::new())));
             }
             Err(error) => return Err(io::Error::other(error)),
         };
         head.headers.extend(body.trailers().cloned().unwrap_or_default());
-        Ok(Response::from_parts(head, body.to_bytes()))
+        Ok(Answer::Whole(Response::from_parts(head, body.to_bytes())))
+    }
+
+    /// Such a response may reject any number of spans, and the specification forbids a retry.
+    fn oversized(&self) -> ExportError {
+        let what = format!("the answer has more than {MAX_RESPONSE_BYTES} bytes");
+        ExportError::Rejected { reason: self.reason(&what, "") }
     }
 
     fn http_outcome(&self, response: &Response<Bytes>) -> Result<(), ExportError> {
@@ -221,9 +269,12 @@ impl Endpoint {
 
     /// A success whose message is empty or no protobuf is a full one.
     fn accepted(&self, message: io::Result<Vec<u8>>) -> Result<(), ExportError> {
-        let message = message.map_err(|error| ExportError::PartlyRejected {
-            spans: 0,
-            reason: self.reason("the answer may reject spans, but can't be decompressed", &error.to_string()),
+        let message = message.map_err(|error| match error.kind() {
+            io::ErrorKind::FileTooLarge => self.oversized(),
+            _ => ExportError::PartlyRejected {
+                spans: 0,
+                reason: self.reason("the answer may reject spans, but can't be decompressed", &error.to_string()),
+            },
         })?;
 
         let partial = OtlpResponse::decode(&message[..]).unwrap_or_default().partial_success.unwrap_or_default();
@@ -240,6 +291,18 @@ impl Endpoint {
         let quoted = if message.is_empty() { String::new() } else { format!(": {message:?}") };
         format!("{}: {what}{quoted}", self.address)
     }
+}
+
+/// The `Authorization` for the `USER:PASSWORD` of a URL.
+fn basic_credentials(user_info: &str) -> Option<HeaderValue> {
+    let mut credentials: Vec<u8> = percent_decode(user_info.as_bytes()).collect();
+    if !user_info.contains(':') {
+        credentials.push(b':');
+    }
+
+    let mut value = HeaderValue::try_from(format!("Basic {}", BASE64_STANDARD.encode(credentials))).ok()?;
+    value.set_sensitive(true);
+    Some(value)
 }
 
 /// The header has at most eight digits before its unit.
@@ -273,7 +336,7 @@ fn decompress(bytes: &[u8], encoding: Option<&HeaderValue>) -> io::Result<Vec<u8
     let mut message = Vec::new();
     decoder.take(MAX_RESPONSE_BYTES as u64 + 1).read_to_end(&mut message)?;
     if message.len() > MAX_RESPONSE_BYTES {
-        return Err(io::Error::other(format!("it has more than {MAX_RESPONSE_BYTES} bytes")));
+        return Err(io::ErrorKind::FileTooLarge.into());
     }
     Ok(message)
 }
@@ -311,8 +374,7 @@ mod tests {
     #[test]
     fn a_compressed_partial_success_is_no_full_one() {
         use causet_platform::net::otlp::PartialSuccess;
-        use flate2::Compression;
-        use flate2::read::{GzEncoder, ZlibEncoder};
+        use flate2::read::ZlibEncoder;
 
         let partial_success = Some(PartialSuccess { rejected: 3, error_message: "too old".to_owned() });
         let message = OtlpResponse { partial_success }.encode_to_vec();
@@ -337,6 +399,40 @@ mod tests {
                 );
             }
         }
+    }
+
+    #[test]
+    fn a_password_is_only_in_the_authorization() {
+        for protocol in [OtlpProtocol::Http, OtlpProtocol::Grpc] {
+            let endpoint = Endpoint::new("http://ann:ses%40me@localhost:9", &[], protocol, DEFAULT_TIMEOUT).unwrap();
+            assert_eq!(endpoint.headers[AUTHORIZATION], format!("Basic {}", BASE64_STANDARD.encode("ann:ses@me")));
+            assert!(endpoint.headers.get(HOST).is_none_or(|host| host == "localhost:9"));
+            assert!(!format!("{} {}", endpoint.target, endpoint.address).contains("ann"));
+
+            let error = Endpoint::new("https://ann:sesame@localhost", &[], protocol, DEFAULT_TIMEOUT).err().unwrap();
+            assert!(!error.contains("sesame"), "{error}");
+        }
+    }
+
+    #[test]
+    fn a_compressed_request_says_so() {
+        let endpoint =
+            |protocol| Endpoint::new("http://localhost", &[], protocol, DEFAULT_TIMEOUT).unwrap().with_gzip();
+        let (http, grpc) = (endpoint(OtlpProtocol::Http), endpoint(OtlpProtocol::Grpc));
+
+        let body = http.encode("spans".into()).unwrap();
+        assert_eq!(decompress(&body, Some(&http.headers[CONTENT_ENCODING])).unwrap(), b"spans");
+        let frame = grpc.encode("spans".into()).unwrap();
+        assert_eq!(frame[0], 1);
+        assert_eq!(decompress(&frame[5..], Some(&grpc.headers["grpc-encoding"])).unwrap(), b"spans");
+    }
+
+    #[test]
+    fn a_response_that_unpacks_beyond_the_limit_is_an_error() {
+        let endpoint = Endpoint::new("http://localhost", &[], OtlpProtocol::Http, DEFAULT_TIMEOUT).unwrap().with_gzip();
+        let body = endpoint.encode(vec![0; MAX_RESPONSE_BYTES + 1].into()).unwrap();
+        let response = Response::builder().header(CONTENT_ENCODING, "gzip").body(body).unwrap();
+        assert!(matches!(endpoint.http_outcome(&response), Err(ExportError::Rejected { .. })));
     }
 
     #[test]

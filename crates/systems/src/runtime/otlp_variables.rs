@@ -1,11 +1,12 @@
-//! The standard variables `OTEL_EXPORTER_OTLP_*` for the protocol, the headers and the timeout.
+//! The standard variables `OTEL_EXPORTER_OTLP_*` for the protocol, headers, timeout and compression, and `OTEL_RESOURCE_ATTRIBUTES`.
 //!
-//! As the specification asks, the variable for traces replaces the general one, an empty one is unset, and an unknown protocol or
-//! a malformed timeout is ignored with a warning.
+//! As the specification asks, the variable for traces replaces the general one, an empty one is unset, and a malformed one
+//! other than the headers is ignored with a warning.
 
 use super::OtlpProtocol;
 use super::otlp::DEFAULT_TIMEOUT;
 use percent_encoding::percent_decode_str;
+use std::collections::BTreeMap;
 use std::time::Duration;
 
 /// The specification allows it in the place of no limit.
@@ -17,6 +18,8 @@ pub struct OtlpVariables {
     pub protocol: OtlpProtocol,
     pub headers: Vec<(String, String)>,
     pub timeout: Duration,
+    pub gzip: bool,
+    pub resource_attributes: Vec<(String, String)>,
     pub warnings: Vec<String>,
 }
 
@@ -37,11 +40,15 @@ impl OtlpVariables {
             .unwrap_or(OtlpProtocol::Http);
         let timeout = variables("TIMEOUT", lookup).find_map(|variable| variable.timeout(&mut warnings));
         let headers = variables("HEADERS", lookup).next().map(|variable| variable.headers()).transpose()?;
+        let gzip = variables("COMPRESSION", lookup).find_map(|variable| variable.gzip(&mut warnings));
+        let resource_attributes = resource_attributes(lookup, &mut warnings);
 
         Ok(Self {
             protocol,
             headers: headers.unwrap_or_default(),
             timeout: timeout.unwrap_or(DEFAULT_TIMEOUT),
+            gzip: gzip.unwrap_or(false),
+            resource_attributes,
             warnings,
         })
     }
@@ -54,7 +61,41 @@ fn variables(setting: &str, lookup: &dyn Fn(&str) -> Option<String>) -> impl Ite
     set.filter(|variable| !variable.value.is_empty())
 }
 
+/// One malformed pair discards all, and the last value of a key counts. Keys and values are percent-encoded.
+fn resource_attributes(lookup: &dyn Fn(&str) -> Option<String>, warnings: &mut Vec<String>) -> Vec<(String, String)> {
+    const NAME: &str = "OTEL_RESOURCE_ATTRIBUTES";
+    let text = lookup(NAME).unwrap_or_default();
+
+    let mut attributes = BTreeMap::new();
+    for (pair, number) in text.split(',').filter(|pair| !pair.trim().is_empty()).zip(1..) {
+        let Some((key, value)) = decode_pair(pair) else {
+            warnings.push(format!("{NAME} is ignored: expected KEY=VALUE,…, but attribute {number} is malformed"));
+            return Vec::new();
+        };
+        attributes.insert(key, value);
+    }
+    attributes.into_iter().collect()
+}
+
+fn decode_pair(pair: &str) -> Option<(String, String)> {
+    let (key, value) = pair.split_once('=').filter(|(key, _)| !key.trim().is_empty())?;
+    let [key, value] = [key, value].map(|text| percent_decode_str(text.trim()).decode_utf8().ok());
+    Some((key?.into_owned(), value?.into_owned()))
+}
+
 impl Variable {
+    fn gzip(&self, warnings: &mut Vec<String>) -> Option<bool> {
+        let Self { name, value } = self;
+        match &*value.to_ascii_lowercase() {
+            "gzip" => Some(true),
+            "none" => Some(false),
+            _ => {
+                warnings.push(format!("{name}={value:?} is ignored: expected gzip or none"));
+                None
+            }
+        }
+    }
+
     fn protocol(&self, warnings: &mut Vec<String>) -> Option<OtlpProtocol> {
         let Self { name, value } = self;
         match &*value.to_ascii_lowercase() {
@@ -135,6 +176,31 @@ mod tests {
         ] {
             let found = read(None, &[("TRACES_TIMEOUT", of_traces), ("TIMEOUT", general)]).unwrap();
             assert_eq!((found.timeout.as_millis(), found.warnings.len()), (milliseconds, warnings), "{of_traces}");
+        }
+    }
+
+    #[test]
+    fn compression_is_gzip_or_none() {
+        for (of_traces, general, gzip, warnings) in
+            [("", "", false, 0), ("", "GZIP", true, 0), ("none", "gzip", false, 0), ("zstd", "gzip", true, 1)]
+        {
+            let found = read(None, &[("TRACES_COMPRESSION", of_traces), ("COMPRESSION", general)]).unwrap();
+            assert_eq!((found.gzip, found.warnings.len()), (gzip, warnings), "{of_traces} {general}");
+        }
+    }
+
+    #[test]
+    fn resource_attributes_are_decoded_or_all_ignored() {
+        for (text, expected) in [
+            ("b=1, a%3D = x%2Cy ,b=2,", &[("a=", "x,y"), ("b", "2")][..]),
+            ("a=1,sesame", &[]),
+            ("a=1,=2", &[]),
+            ("a=%ff", &[]),
+        ] {
+            let mut warnings = Vec::new();
+            let found = resource_attributes(&|_| Some(text.to_owned()), &mut warnings);
+            assert_eq!(Vec::from_iter(found.iter().map(|(key, value)| (&**key, &**value))), expected);
+            assert_eq!(warnings.len(), usize::from(expected.is_empty()), "{text}");
         }
     }
 

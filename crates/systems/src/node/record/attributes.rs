@@ -42,11 +42,28 @@ impl ExactPlace {
 
 /// The resource of an incarnation of a process.
 pub fn resource(service: &str, instance: &str, incarnation: u64, store: &mut StoreBuilder) -> ResourceId {
-    let pairs = [
-        text_pair(store, "service.name", service),
-        text_pair(store, "service.instance.id", instance),
-        int_pair(store, "causet.incarnation", incarnation),
+    resource_with(service, instance, incarnation, &[], store)
+}
+
+/// A process with further attributes. They can't replace its identity, by which its events are ordered.
+pub(crate) fn resource_with(
+    service: &str,
+    instance: &str,
+    incarnation: u64,
+    further: &[(String, String)],
+    store: &mut StoreBuilder,
+) -> ResourceId {
+    let identity @ [service_key, instance_key, incarnation_key] =
+        ["service.name", "service.instance.id", "causet.incarnation"];
+    let mut pairs = vec![
+        text_pair(store, service_key, service),
+        text_pair(store, instance_key, instance),
+        int_pair(store, incarnation_key, incarnation),
     ];
+    for (key, value) in further.iter().filter(|(key, _)| !identity.contains(&key.as_str())) {
+        pairs.push(text_pair(store, key, value));
+    }
+
     let attributes = store.rows(&pairs);
     store.resource(NewResource { attributes, ..NewResource::default() })
 }
