@@ -1,16 +1,18 @@
 //! Checks that must hold for any bytes that a parser reads. Used by the fuzz target and by the test that reads the
 //! corpus.
 
-use causet::compare::structure::MergedFile;
-use causet::formats::export_request::{Signal, Wire, count_items, decode_traces};
-use causet::formats::{Format, Reading, Source, Writes, by_id};
-use causet::pipeline::{Context, Plan, read_bytes};
-use causet::store::{Any, NewSpan, SpanStore, StoreBuilder};
-use causet::trace_context::{KeyRules, TraceParent, TraceState};
-use causet::{algorithms, config, gate, lab};
+use causet_analyses::compare::structure::MergedFile;
 use causet_checkers::history::History;
+use causet_formats::export_request::{Signal, Wire, count_items, decode_traces};
+use causet_formats::{Format, Reading, Source, Writes, by_id};
+use causet_gate::{self as gate, config};
+use causet_lab as lab;
+use causet_pipeline::{Context, Plan, read_bytes};
+use causet_systems::algorithms;
 use causet_traces::private::Privacy;
 use causet_traces::statements::{DatabaseSchema, Statements, summary};
+use causet_traces::store::{Any, NewSpan, SpanStore, StoreBuilder};
+use causet_traces::trace_context::{KeyRules, TraceParent, TraceState};
 use std::path::Path;
 
 /// Reads bytes with a parser: the id of a format, or a name below.
@@ -37,19 +39,19 @@ pub fn examine(parser: &str, bytes: &[u8]) {
         "schema" => drop(DatabaseSchema::default().apply(&text())),
         "script" => drop(lab::Script::read(&text(), algorithms::by_id)),
         "run-file" => drop(lab::files::read_run_file(&text(), algorithms::by_id)),
-        "journal" => drop(causet::formats::journal::parse(bytes)),
+        "journal" => drop(causet_formats::journal::parse(bytes)),
         "sidenotes" => {
             for is_edn in [true, false] {
-                let notes = causet::formats::sidenotes::Sidenotes::read(&mut Source::memory(bytes), is_edn);
+                let notes = causet_formats::sidenotes::Sidenotes::read(&mut Source::memory(bytes), is_edn);
                 notes.expect("memory can be read").presume_servers(Vec::new());
             }
         }
         #[cfg(feature = "serve")]
-        "resp" => causet::runtime::fuzzing::requests(bytes),
+        "resp" => causet_systems::runtime::fuzzing::requests(bytes),
         #[cfg(feature = "serve")]
-        "server-frames" => _ = causet::runtime::fuzzing::frames(bytes),
+        "server-frames" => _ = causet_systems::runtime::fuzzing::frames(bytes),
         #[cfg(feature = "serve")]
-        "server-log" => causet::runtime::fuzzing::log(bytes),
+        "server-log" => causet_systems::runtime::fuzzing::log(bytes),
         #[cfg(not(feature = "serve"))]
         "resp" | "server-frames" | "server-log" => {}
         "request" => {

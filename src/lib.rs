@@ -27,52 +27,77 @@
 //! Every function returns a [`Report`](outcome::Report): plain data that can be serialized, or rendered as text, HTML or
 //! JUnit by [`report`]. `examples/in_a_test.rs` checks a service in its own test.
 //!
-//! # Where things are
-//!
-//! | module | what it does |
-//! |---|---|
-//! | [`pipeline`] | **start here**: read, analyze, query, check, order, convert, gate, simulate |
-//! | [`outcome`] | the report that all of these return |
-//! | [`report`] | renders a report: text, JSON, HTML, JUnit, SARIF … |
-//! | [`formats`], [`store`] | file formats, and the spans that were read |
-//! | [`calls`] | what spans mean: calls, operations, requests, failures, and the graph of services |
-//! | [`latency`], [`overview`] | self times and critical paths, and the tables that `analyze` shows |
-//! | [`causal`], [`extract`] | the causal order of spans, and the operations that they carry |
-//! | [`detect`] | detectors: what is wrong in traces |
-//! | [`compare`], [`root_cause`] | what changed between two groups of traces, and the likely cause |
-//! | [`why`] | the mechanism, the node and the fault behind a violated history |
-//! | [`query`] | the spans as a polars `DataFrame` |
-//! | `collect` | receives OTLP traces and stores them (feature `collect`) |
-//! | [`config`], [`gate`] | `causet.toml`, and its expectations, baseline and suppressions |
-//! | [`algorithms`], [`sim`], [`lab`], [`node`] | Raft, Paxos and others, the simulator, and what a node may do |
-//! | [`harness`], [`maelstrom`] | tests of real processes under faults, and nodes that speak Maelstrom's protocol |
-//! | `probe` | such tests of PostgreSQL, MySQL, Redis and etcd (feature `probe`) |
-//! | [`registry`], [`statistics`], [`trace_context`], [`units`] | what several modules share |
-//! | [`cli`] | the program `causet` |
-//! | [`causet_checkers`] | consistency models and properties: a crate of its own, without traces or files |
-//!
-//! Models, properties, formats, detectors, faults and reports are registries: one file and one line for each entry.
+//! Start with [`pipeline`]. The consistency models and properties are in [`causet_checkers`], a crate without traces or files.
 
 #[macro_use]
 extern crate causet_report;
 
-/// Defines deprecated aliases: `Old<T> = path::to::New<T>`, with the path from the root of the crate.
-macro_rules! aliases {
-    ($($old:ident $(<$($parameter:tt),+>)? = $module:ident $(:: $segment:ident)+ $(<$($argument:tt),+>)?;)+) => {$(
-        #[doc = concat!("An earlier name of [`crate::", stringify!($module) $(, "::", stringify!($segment))+, "`].")]
-        #[deprecated = concat!("use `causet::", stringify!($module) $(, "::", stringify!($segment))+, "`")]
-        pub type $old $(<$($parameter),+>)? = crate::$module $(:: $segment)+ $(<$($argument),+>)?;
-    )+};
+#[doc(hidden)]
+pub mod cli;
+
+/// The functions behind the subcommands. Each takes data and options, and returns a [`Report`](outcome::Report). They never
+/// print or exit; a [`Context`](pipeline::Context) carries limits, progress and cancellation.
+///
+/// ```
+/// use causet::pipeline::{Context, Inputs, QueryOptions, query, read};
+///
+/// let context = Context::default();
+/// let data = read(&Inputs::new(["testdata/gate/bad.jsonl"]), &context);
+/// let mut options = QueryOptions::default();
+/// options.conditions.push("status == 'error'".into());
+/// options.by.push("service".into());
+/// let rows = query(&data, &options, &context)?.rows.unwrap_or_default();
+/// assert!(rows[0].fields["service"].is_string() && rows[0].errors == rows[0].count);
+/// # Ok::<(), String>(())
+/// ```
+pub mod pipeline {
+    pub use causet_pipeline::{
+        AnalyzeOptions, CheckOptions, Context, Data, Done, Error, Filter, Inputs, Limits, Moment, OperationOrder, Plan,
+        Progress, QueryOptions, SimulateOptions, analyze, check, diff, gate, query, read, read_bytes, simulate,
+    };
 }
 
-pub mod cli;
-#[cfg(feature = "collect")]
-pub mod collect;
-mod compat;
-pub mod pipeline;
+/// Reads `causet.toml`.
+pub mod config {
+    pub use causet_gate::config::{Loaded, load};
+}
 
-#[doc(inline)]
-pub use causet_analyses::compare;
+/// Renders a report.
+pub mod report {
+    pub use causet_render::{Look, Renderer, by_id};
+}
+
+/// The graph of services.
+pub mod calls {
+    pub use causet_traces::calls::{Family, ServiceGraph};
+}
+
+/// Happens-before between spans, and vector clocks.
+///
+/// ```
+/// # use causet::causal::VectorClock;
+/// let (mut shop, mut bank) = (VectorClock::new(), VectorClock::new());
+/// shop.tick("shop");
+/// bank.tick("bank");
+/// assert_eq!(shop.partial_cmp(&bank), None);
+///
+/// // The bank receives a message from the shop.
+/// bank.merge(&shop);
+/// bank.tick("bank");
+/// assert!(shop < bank);
+/// assert_eq!(bank.get("bank"), 2);
+/// ```
+pub mod causal {
+    pub use causet_traces::causal::{CausalGraph, EdgeKind, Relation, VectorClock};
+}
+
+/// The spans that were read.
+pub mod store {
+    pub use causet_traces::store::{SpanStore, StoredSpan};
+}
+
+/// Spans as a polars `DataFrame`.
+///
 /// ```
 /// use causet::pipeline::{Context, Inputs, read};
 /// use causet::query::{polars::prelude::*, span_frame};
@@ -86,36 +111,48 @@ pub use causet_analyses::compare;
 /// assert_eq!(slowest_first.column("status")?.str()?.get(0), Some("error"));
 /// # Ok::<(), PolarsError>(())
 /// ```
-#[doc(inline)]
-pub use causet_formats::query;
-#[cfg(target_os = "linux")]
-use causet_harness::namespaced;
-#[cfg(feature = "probe")]
-#[doc(inline)]
-pub use causet_harness::probe;
+pub mod query {
+    pub use causet_formats::query::{polars, span_frame};
+}
+
+/// The included systems.
+pub mod algorithms {
+    pub use causet_systems::algorithms::{ALL, ResolvingKv, by_id};
+
+    /// What several systems share.
+    pub mod common {
+        pub use causet_systems::algorithms::common::Datum;
+    }
+
+    /// Raft.
+    pub mod raft {
+        pub use causet_systems::algorithms::raft::SYSTEM;
+    }
+}
+
+/// Runs an algorithm in the simulator, and checks the result.
+pub mod lab {
+    pub use causet_lab::{Experiment, Judgement, perform};
+}
+
+/// The deterministic simulator.
+pub mod sim {
+    pub use causet_systems::sim::{Recording, Run};
+}
+
+/// Runs an algorithm as a real server.
 #[cfg(feature = "serve")]
-#[doc(inline)]
-pub use causet_harness::served;
-#[doc(inline)]
-pub use causet_harness::{maelstrom, runner as harness};
-#[doc(inline)]
-pub use causet_platform::external;
-#[doc(inline)]
-pub use causet_render as report;
-#[doc(inline)]
-pub use causet_report::{registry, statistics, units};
-#[cfg(feature = "serve")]
-#[doc(inline)]
-pub use causet_systems::runtime;
-use causet_traces::conditions;
-#[doc(inline)]
-pub use causet_traces::{calls, extract, latency};
-#[doc(inline)]
-pub use causet_why as why;
-pub use compat::{
-    algorithms, causal, config, detect, formats, gate, lab, node, outcome, overview, root_cause, sim, store,
-    trace_context,
-};
+pub mod runtime {
+    pub use causet_systems::runtime::{MapReduceProgram, ServeOptions, ServerNews, serve};
+}
+
+/// Describes a model, a system or a format.
+pub mod registry {
+    pub use causet_report::registry::Entry;
+}
+
+pub use causet_report::outcome;
+pub use causet_systems::node;
 
 /// The version of petgraph whose graphs this crate returns.
 pub use petgraph;

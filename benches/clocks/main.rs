@@ -3,8 +3,8 @@
 //!     cargo bench --bench clocks                       # a million spans over a thousand processes
 //!     cargo bench --bench clocks -- --spans 100000 --processes 100
 
-use causet::causal::{CausalGraph, SpanOrder};
-use causet::store::{Any, NewResource, NewSpan, SpanStore, StoreBuilder};
+use causet_traces::causal::{CausalGraph, SpanOrder};
+use causet_traces::store::{Any, NewResource, NewSpan, SpanStore, StoreBuilder};
 use cpu_time::ThreadTime;
 use std::fs;
 
@@ -35,7 +35,7 @@ fn spans(count: u64, processes: u64) -> SpanStore {
         let parent = if place == 0 { 0 } else { trace * 10 + 1 + random.below(place) };
         if place == 0 && trace > 10 && random.below(5) == 0 {
             let earlier = trace - 1 - random.below(10);
-            builder.link(causet::store::NewLink {
+            builder.link(causet_traces::store::NewLink {
                 trace_id: u128::from(earlier + 1),
                 span_id: earlier * 10 + 1 + random.below(10),
                 trace_state: Default::default(),

@@ -9,11 +9,12 @@
 //! `window_ns` of the fault. `labels.json` has for each case the faulty `service`, and whether it is a `core` service,
 //! whose faults are visible in traces. A window contains the traces that start in it.
 
-use causet::causal::{CausalGraph, Family};
-use causet::detect::{self, Settings, Tallies, View};
-use causet::formats::{Reading, Source, recognise};
-use causet::outcome::Finding;
-use causet::store::SpanStore;
+use causet_analyses::detect::{self, Settings, Tallies, View};
+use causet_formats::{Reading, Source, recognise};
+use causet_report::outcome::Finding;
+use causet_traces::calls::Family;
+use causet_traces::causal::CausalGraph;
+use causet_traces::store::SpanStore;
 use serde_json::Value;
 use std::collections::BTreeSet;
 use std::error::Error;
@@ -114,7 +115,7 @@ impl Recording {
     fn read(path: &Path) -> Result<Self, Box<dyn Error>> {
         let of_file = |error: String| format!("{}: {error}", path.display());
         let mut source = Source::open(path).map_err(|error| of_file(error.to_string()))?;
-        let head = source.peek(causet::formats::HEAD)?;
+        let head = source.peek(causet_formats::HEAD)?;
         let format = recognise(&head).ok_or_else(|| of_file("no known format".to_owned()))?;
         let mut reading = Reading::default();
         format.read(&mut source, &mut reading).map_err(|error| of_file(error.to_string()))?;

@@ -3,7 +3,7 @@
 //!
 //!     cargo bench --bench gate
 
-use causet::formats::{Reading, Source, by_id};
+use causet_formats::{Reading, Source, by_id};
 use cpu_time::ProcessTime;
 use std::fmt::Write as _;
 use std::fs;

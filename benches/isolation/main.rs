@@ -13,10 +13,10 @@ mod peer;
 #[path = "../growth/src/plot.rs"]
 mod plot;
 
-use causet::formats::{Reading, Source, recognise};
 use causet_checkers::budget::Budget;
 use causet_checkers::history::History;
 use causet_checkers::isolation::{IsolationAnalysis, Level};
+use causet_formats::{Reading, Source, recognise};
 use cpu_time::ThreadTime;
 use generate::Recipe;
 use plot::Series;

@@ -13,11 +13,11 @@ mod generate;
 #[path = "../../tests/kit/public_data.rs"]
 mod public_data;
 
-use causet::formats::{Reading, Source, by_id, recognise};
 use causet_checkers::budget::{Budget, Stop};
 use causet_checkers::history::{History, Value};
 use causet_checkers::verdict::{CauseKind, Verdict};
 use causet_checkers::{Query, Shrink, check};
+use causet_formats::{Reading, Source, by_id, recognise};
 use cpu_time::ThreadTime;
 use generate::{Flaw, Object, Recipe, Row};
 use std::alloc::{GlobalAlloc, Layout, System};

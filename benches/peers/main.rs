@@ -5,12 +5,12 @@
 
 mod raft_rs;
 
-use causet::algorithms::common::TOLERATED;
-use causet::algorithms::raft;
-use causet::lab::{Experiment, FaultChoice, Performance, measure};
-use causet::node::System;
-use causet::sim::faults::{self, Fault};
 use causet_checkers::budget::Stop;
+use causet_lab::{Experiment, FaultChoice, Performance, measure};
+use causet_systems::algorithms::common::TOLERATED;
+use causet_systems::algorithms::raft;
+use causet_systems::node::System;
+use causet_systems::sim::faults::{self, Fault};
 
 static SYSTEMS: [&dyn System; 2] = [&raft::SYSTEM, &raft_rs::SYSTEM];
 

@@ -5,12 +5,14 @@
 //! sends, without blocking; it calls `tick`, takes snapshots and reports lost ones. A follower refers clients to the
 //! leader, although the crate could forward their requests.
 
-use causet::algorithms::common::{
+use causet_report::registry::Entry;
+use causet_systems::algorithms::common::{
     self, Ask, ClientMessage, Command, Index, Kv, Proposals, Reply, Request, Result as Outcome, SessionClient,
     TOLERATED, Waiting, answer, redirect,
 };
-use causet::node::{Algorithm, Barrier, Broken, Effects, NodeId, NodeInput, Process, Setup, SystemInfo, Timer, Watch};
-use causet::registry::Entry;
+use causet_systems::node::{
+    Algorithm, Barrier, Broken, Effects, NodeId, NodeInput, Process, Setup, SystemInfo, Timer, Watch,
+};
 use raft::eraftpb::{self, HardState, MessageType, Snapshot};
 use raft::storage::{MemStorage, Storage};
 use raft::{Config, GetEntriesContext, Progress, ProgressState, RaftState, RawNode, Ready, SnapshotStatus, StateRole};
@@ -468,7 +470,7 @@ static ABOUT: SystemInfo = SystemInfo {
     tolerates: TOLERATED,
     triggers: &[],
     reconfigure: |_, _, _| None,
-    ..*causet::algorithms::raft::SYSTEM.about
+    ..*causet_systems::algorithms::raft::SYSTEM.about
 };
 
 /// The system.

@@ -3,12 +3,12 @@
 //!
 //!     cargo bench --bench protocols
 
-use causet::algorithms;
-use causet::lab::{Experiment, FaultChoice};
-use causet::node::record::{EventRow, RecordedKind, Recorder};
-use causet::node::{ClientOperation, Draw, NodeId, Response, System, Workload};
-use causet::sim::{Recording, Run, SECOND, Schedule, When, Window, simulate};
 use causet_checkers::history::Value;
+use causet_lab::{Experiment, FaultChoice};
+use causet_systems::algorithms;
+use causet_systems::node::record::{EventRow, RecordedKind, Recorder};
+use causet_systems::node::{ClientOperation, Draw, NodeId, Response, System, Workload};
+use causet_systems::sim::{Recording, Run, SECOND, Schedule, When, Window, simulate};
 use cpu_time::ProcessTime;
 
 /// The compared systems, as far as they exist.

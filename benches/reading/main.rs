@@ -6,7 +6,7 @@
 
 mod traces;
 
-use causet::formats::{Reading, Source, by_id};
+use causet_formats::{Reading, Source, by_id};
 use cpu_time::ThreadTime;
 use std::fmt::Write;
 

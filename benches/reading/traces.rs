@@ -2,10 +2,10 @@
 
 #![allow(clippy::disallowed_methods, reason = "two threads are compared by wall-clock time")]
 
-use causet::formats::{Reading, Source, by_id};
-use causet::outcome::Report;
-use causet::pipeline::{self, AnalyzeOptions, Context, Inputs};
-use causet::store::SpanStore;
+use causet_formats::{Reading, Source, by_id};
+use causet_pipeline::{self as pipeline, AnalyzeOptions, Context, Inputs};
+use causet_report::outcome::Report;
+use causet_traces::store::SpanStore;
 use cpu_time::ThreadTime;
 use opentelemetry_proto::tonic::trace::v1::TracesData;
 use prost::Message;

@@ -3,14 +3,14 @@
 //!
 //!     cargo bench --bench simulation
 
-use causet::algorithms;
-use causet::algorithms::common::{Ask, Datum, Request, Write};
-use causet::algorithms::raft::{Message, Record, Server};
-use causet::lab::Experiment;
-use causet::node::{
+use causet_lab::Experiment;
+use causet_systems::algorithms;
+use causet_systems::algorithms::common::{Ask, Datum, Request, Write};
+use causet_systems::algorithms::raft::{Message, Record, Server};
+use causet_systems::node::{
     Barrier, Cluster, Effect, Effects, Hand, NodeId, NodeInput, Process, Random, Recovered, Setup, SpanToken, Timer,
 };
-use causet::sim::{Recording, simulate};
+use causet_systems::sim::{Recording, simulate};
 use cpu_time::ProcessTime;
 use raft::eraftpb::EntryType;
 use raft::storage::MemStorage;

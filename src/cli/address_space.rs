@@ -68,7 +68,7 @@ fn wait_for_report() {
 
 /// From now on, a failed allocation waits for the caller, who must ask [`is_exhausted`] and drop the result to make room.
 pub(super) fn watch() -> Option<Vec<u8>> {
-    crate::pipeline::address_space_limit()?;
+    causet_pipeline::address_space_limit()?;
     let reserve = Vec::with_capacity(RESERVE_BYTES);
     IS_WATCHED.store(true, Ordering::Release);
     Some(std::hint::black_box(reserve))
@@ -82,7 +82,7 @@ pub(super) fn is_exhausted() -> bool {
 /// first thread starts, this keeps the arenas to a quarter of the limit.
 pub(super) fn limit_arenas() {
     #[cfg(all(target_os = "linux", target_env = "gnu"))]
-    if let Some(limit) = crate::pipeline::address_space_limit() {
+    if let Some(limit) = causet_pipeline::address_space_limit() {
         use std::ffi::c_int;
         const M_ARENA_MAX: c_int = -8;
         const ARENA_BYTES: u64 = 64 << 20;

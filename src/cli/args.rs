@@ -1,13 +1,13 @@
 //! Command-line arguments, parsed by clap. The verbs in `commands/` interpret them.
 
 use super::ids::Ids;
-use crate::formats::input::{IgnoreRules, is_backend};
-use crate::formats::{Format, InputLimits, KeyMode, UnknownFields};
-use crate::pipeline::plan::Plan;
-use crate::pipeline::{self, Filter, Moment, TracePrefix, quoted};
-use crate::units::{duration, size};
+use causet_formats::input::{IgnoreRules, is_backend};
+use causet_formats::{Format, InputLimits, KeyMode, UnknownFields};
 use causet_gate::config::{self, Loaded};
+use causet_pipeline::plan::Plan;
+use causet_pipeline::{self as pipeline, Filter, Moment, TracePrefix, quoted};
 use causet_report::outcome::{InputError, Severity};
+use causet_report::units::{duration, size};
 use clap::{Args, ValueEnum};
 use std::path::PathBuf;
 use std::time::Duration;
@@ -70,7 +70,7 @@ pub(super) struct Inputs {
     #[arg(long, value_name = "ID", value_parser = Ids::Formats(Format::is_read), hide_possible_values = true)]
     pub input_format: Option<String>,
     /// Regular expression for logs with vector clocks (`shiviz`), with groups (?<host>…), (?<clock>…) and (?<event>…)
-    #[arg(long, value_name = "REGEX", value_parser = crate::formats::log_regex)]
+    #[arg(long, value_name = "REGEX", value_parser = causet_formats::log_regex)]
     pub log_regex: Option<regex::Regex>,
     /// Fail if any part of an input is unreadable
     #[arg(long)]

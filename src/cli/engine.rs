@@ -11,7 +11,7 @@
 //! | executor, worker | the order, addressed to the task's number; its blocks |
 //! | worker, executor | blocks, each addressed to a partition; the reply, addressed to [`DRIVER`] |
 
-use crate::pipeline::cluster::{Engine, Reply, Round, Source};
+use causet_pipeline::cluster::{Engine, Reply, Round, Source};
 use serde::Serialize;
 use std::io::{self, BufReader, BufWriter, Read, Write};
 use std::process::{Child, Command, Stdio};

@@ -1,6 +1,6 @@
 //! Standard output for converted data: nothing in it is a workflow command of a CI system.
 
-use crate::report::{Syntax, inert};
+use causet_render::{Syntax, inert};
 use std::io::{self, Write};
 
 /// A writer that breaks up workflow commands. JSON keeps its meaning; binary data is not changed.

@@ -2,7 +2,7 @@
 //! that the error appears in every requested report.
 
 use super::registries;
-use crate::formats::{self, Format};
+use causet_formats::{self as formats, Format};
 use clap::builder::{PossibleValue, StringValueParser, TypedValueParser};
 use std::ffi::OsStr;
 

@@ -1,9 +1,9 @@
 //! Recognizes a filter among the inputs, as in `causet query traces/ 'duration > 1s'`. As a missing file, it would be followed by
 //! the numbers of all spans, which look like its answer. Likewise a command, as in `causet gate -- pytest`.
 
-use crate::conditions::syntax::{self, NodeKind};
-use crate::formats::input::{self, IgnoreRules, InputPlace};
-use crate::pipeline::{TracePrefix, has_comparison};
+use causet_formats::input::{self, IgnoreRules, InputPlace};
+use causet_pipeline::{TracePrefix, has_comparison};
+use causet_traces::conditions::syntax::{self, NodeKind};
 
 /// The digits of a 64-bit id. Fewer could be a date, or a word such as `feed`.
 const MIN_ID_DIGITS: usize = 16;

@@ -1,6 +1,6 @@
 //! The command line: the only module that prints and exits.
 //!
-//! Each verb has a file in `commands/`, with its arguments. The work is done in [`crate::pipeline`], which returns a
+//! Each verb has a file in `commands/`, with its arguments. The work is done in [`causet_pipeline`], which returns a
 //! [`Report`](causet_report::outcome::Report); `output.rs` writes it to the destinations of `--report`, and `exit.rs` derives
 //! the exit code from its verdict.
 
@@ -48,7 +48,7 @@ use std::process::ExitCode;
 pub fn main() -> ExitCode {
     let words = commands::maelstrom::command_line();
     #[cfg(target_os = "linux")]
-    if let Some(ended) = crate::namespaced::act_as_init(&words) {
+    if let Some(ended) = causet_harness::namespaced::act_as_init(&words) {
         return ExitCode::from(ended.inspect_err(|error| output::complain(error)).unwrap_or(exit::USAGE));
     }
     let whole = || help::command().try_get_matches_from(&words).and_then(|matches| Cli::from_arg_matches(&matches));
@@ -138,11 +138,11 @@ fn install_panic_hook() {
     std::panic::set_hook(Box::new(|panic| {
         let place = panic.location().map_or_else(String::new, |place| format!(" at {}:{}", place.file(), place.line()));
         // The Parquet decoder panics on damaged files. That panic is caught and reported as a damaged file.
-        if crate::store::frames::is_caught(&place) {
+        if causet_traces::store::frames::is_caught(&place) {
             return;
         }
         // A panic in a simulated node is caught and reported as a violated invariant.
-        if crate::node::is_guarded(|| place.trim_start_matches(" at ").to_owned()) {
+        if causet_systems::node::is_guarded(|| place.trim_start_matches(" at ").to_owned()) {
             return;
         }
         let message = panic.payload_as_str().unwrap_or_default();

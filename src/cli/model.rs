@@ -2,11 +2,11 @@
 
 use super::args::{Reporting, words};
 use super::ids::Ids;
-use crate::external::ModelProgram;
-use crate::formats::json_value;
-use crate::pipeline::CheckRequest;
-use crate::units::duration;
 use causet_checkers::history::Value;
+use causet_formats::json_value;
+use causet_pipeline::CheckOptions;
+use causet_platform::external::ModelProgram;
+use causet_report::units::duration;
 use std::time::Duration;
 
 #[derive(Clone, Debug, clap::Args)]
@@ -64,10 +64,10 @@ impl ModelArguments {
     /// The request with the model and its options. Without a model here, that of the request stays.
     pub(in crate::cli) fn apply(
         &self,
-        mut request: CheckRequest,
+        mut request: CheckOptions,
         reporting: &Reporting,
-    ) -> Result<CheckRequest, String> {
-        request.options.model_options = self.model_option.iter().map(|text| option(text)).collect::<Result<_, _>>()?;
+    ) -> Result<CheckOptions, String> {
+        request.model_options = self.model_option.iter().map(|text| option(text)).collect::<Result<_, _>>()?;
         let mut program = match (self.model.as_deref(), self.model_command.as_deref()) {
             (Some(path), _) if ModelProgram::is_python(path) => ModelProgram::python(path),
             (_, Some("-")) if reporting.uses_standard_output() => {
@@ -86,7 +86,7 @@ impl ModelArguments {
                 ));
             }
             (id, None) => {
-                request.options.model = id.map(str::to_owned).or(request.options.model);
+                request.model = id.map(str::to_owned).or(request.model);
                 return request.validate().map(|()| request);
             }
         };

@@ -1,6 +1,6 @@
 //! Notes on standard error.
 
-use crate::report::{self, Syntax};
+use causet_render::{self as report, Syntax};
 use std::io::Write;
 
 /// A text as it is printed: without colors if they are not wanted, and without passwords and workflow commands.

@@ -5,11 +5,11 @@ use super::args::{Color, Global, Reporting};
 use super::notes::{note, note_formatted, printed};
 use super::progress::Display;
 use super::{browser, exit};
-use crate::formats::input;
-use crate::pipeline::{Done, OutputFile, Progress};
-use crate::registry::no_such;
-use crate::report::{self, Look, Renderer, Syntax};
+use causet_formats::input;
+use causet_pipeline::{Done, OutputFile, Progress};
+use causet_render::{self as report, Look, Renderer, Syntax};
 use causet_report::outcome::{Answer, InputError, MatchingTrace, RemarkKind, Report, Unknown};
+use causet_report::registry::no_such;
 use causet_traces::private::Privacy;
 use std::collections::{BTreeMap, BTreeSet};
 use std::io::{self, Write};
@@ -232,7 +232,7 @@ impl Destinations {
                 None => self.look,
                 Some(_) => Look { width: usize::MAX, height: None, ..self.look },
             };
-            let mut text = renderer.text(report, &look);
+            let mut text = renderer.render(report, &look);
             let summary =
                 renderer.step_summary(report).map(|summary| report::inert(&summary, Syntax::Text).into_owned());
             let summary = summary.map(super::passwords::hidden);

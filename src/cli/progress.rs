@@ -1,7 +1,7 @@
 //! Shows progress on standard error if it is a terminal. Notes and warnings are always printed there.
 
 use super::notes;
-use crate::pipeline::{Done, Progress};
+use causet_pipeline::{Done, Progress};
 use indicatif::{ProgressBar, ProgressDrawTarget, ProgressStyle};
 use std::io::IsTerminal;
 use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
@@ -66,7 +66,7 @@ impl Line {
         };
         // The stage names the input.
         let mut stage = super::passwords::hidden(self.stage.clone());
-        crate::report::tame(&mut stage);
+        causet_render::tame(&mut stage);
         if self.bar.message() != stage {
             self.bar.finish_and_clear();
             let bar = ProgressBar::with_draw_target(length, ProgressDrawTarget::stderr());

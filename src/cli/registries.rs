@@ -1,14 +1,17 @@
 //! All registries, for `list`, `explain` and completions.
 
 use super::topics::{self, Topic};
-use crate::compare::structure::STRUCTURE_CHANGE;
-use crate::node::{Mutant, SystemInfo};
-use crate::registry::Entry;
-use crate::sim::faults::{self, Fault};
-use crate::{extract, formats, report, root_cause};
+use causet_analyses::compare::structure::STRUCTURE_CHANGE;
 use causet_analyses::detect::{self, Detector, Threshold};
+use causet_analyses::root_cause;
 use causet_checkers::models::ModelEntry;
+use causet_formats as formats;
+use causet_render as report;
+use causet_report::registry::Entry;
 use causet_systems::algorithms;
+use causet_systems::node::{Mutant, SystemInfo};
+use causet_systems::sim::faults::{self, Fault};
+use causet_traces::extract;
 use std::fmt::Write;
 
 pub(in crate::cli) struct Registry {
@@ -129,13 +132,14 @@ fn system_page(about: &SystemInfo) -> Page {
             let _ = write!(text, "\n## {title}\n\n{}", lines.concat());
         }
     };
-    let knob =
-        |knob: &crate::node::SystemOption| format!("- `{}`: {} (default: {})\n", knob.name, knob.summary, knob.default);
+    let knob = |knob: &causet_systems::node::SystemOption| {
+        format!("- `{}`: {} (default: {})\n", knob.name, knob.summary, knob.default)
+    };
     list("Options (`--option NAME=VALUE`)", about.options.iter().map(knob).collect());
-    let workload = |of: &crate::node::Workload| format!("- `{}`: {}\n", of.id, of.summary);
+    let workload = |of: &causet_systems::node::Workload| format!("- `{}`: {}\n", of.id, of.summary);
     list("Workloads (`--workload ID`)", about.workloads.iter().map(workload).collect());
     let invariant = |(name, meaning): &(&str, &str)| format!("- `{name}`: {meaning}\n");
-    let everywhere = &(crate::node::PANIC, "no step of a node panics");
+    let everywhere = &(causet_systems::node::PANIC, "no step of a node panics");
     list("Invariants", about.invariants.iter().chain([everywhere]).map(invariant).collect());
     let mutant = |mutant: &&Mutant| format!("- `{}`: {}\n", mutant.id, mutant.summary);
     list("Known bugs (`--mutant ID`)", about.mutants.iter().map(mutant).collect());

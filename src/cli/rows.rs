@@ -1,8 +1,8 @@
 //! `--limit`: shortens the tables of a report in every format. Findings are not shortened here, because gates and
 //! comparisons need all of them; only the text report shows fewer.
 
-use crate::store::SpanStore;
 use causet_report::outcome::{Extent, Filtered, Order, Report};
+use causet_traces::store::SpanStore;
 use std::collections::BTreeMap;
 
 /// Removes the rows beyond the limit, and counts them.

@@ -1,10 +1,10 @@
 //! The arguments that `view` and `mcp` share.
 
 use super::args::{self, Global};
-use crate::formats::KeyMode;
-use crate::pipeline::plan::ignore_rules;
-use crate::pipeline::{Context, Inputs};
+use causet_formats::KeyMode;
 use causet_gate::config::Loaded;
+use causet_pipeline::plan::ignore_rules;
+use causet_pipeline::{Context, Inputs};
 
 /// The help for the inputs of a server, which can't read standard input again.
 pub(super) const INPUTS: &str = "Files, directories, archives, globs, or backends: jaeger+URL, tempo+URL, zipkin+URL";

@@ -5,8 +5,8 @@
 
 use super::commands::Cli;
 use super::help::HEAD;
-use crate::formats::{self, Format};
-use crate::pipeline::{TraceOrder, has_comparison, quoted};
+use causet_formats::{self as formats, Format};
+use causet_pipeline::{TraceOrder, has_comparison, quoted};
 use clap::builder::StyledStr;
 use clap::error::{ContextKind, ContextValue, ErrorKind};
 use clap::{Arg, Command, CommandFactory, Error};

@@ -1,7 +1,7 @@
 //! A temporary directory, in which a test writes files and runs the binary.
 
 use super::{Ran, Sketch, Words, encoded, run_in};
-use causet::store::SpanStore;
+use causet_traces::store::SpanStore;
 use std::ffi::OsStr;
 use std::fs;
 use std::ops::Deref;

@@ -1,7 +1,7 @@
 //! Finds files, and reads and writes their formats in memory.
 
-use causet::formats::{Reading, Source, by_id};
-use causet::store::SpanStore;
+use causet_formats::{Reading, Source, by_id};
+use causet_traces::store::SpanStore;
 use std::path::{Path, PathBuf};
 
 /// The files and directories in a directory, sorted.

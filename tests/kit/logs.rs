@@ -1,7 +1,7 @@
 //! Writes OTLP log records, and finds the span events that they become.
 
 use super::MS;
-use causet::pipeline::{Context, Data, Inputs, read};
+use causet_pipeline::{Context, Data, Inputs, read};
 use opentelemetry_proto::tonic::common::v1::{AnyValue, any_value};
 use opentelemetry_proto::tonic::logs::v1::{LogRecord, LogsData, ResourceLogs, ScopeLogs};
 use prost::Message;

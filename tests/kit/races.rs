@@ -1,10 +1,10 @@
 //! Spans of requests and their statements, and the search for races among them.
 
-use causet::calls::Family;
-use causet::outcome::{Race, RaceCoverage};
-use causet::store::{Any, NewSpan, SpanStore, StoreBuilder};
 use causet_races::{RaceSearch, RecordedRequests};
+use causet_report::outcome::{Race, RaceCoverage};
+use causet_traces::calls::Family;
 use causet_traces::statements::DatabaseSchema;
+use causet_traces::store::{Any, NewSpan, SpanStore, StoreBuilder};
 
 /// No time is a whole millisecond, which would look like a coarse clock.
 const EPOCH_NS: u64 = 1_700_000_000_000_000_123;

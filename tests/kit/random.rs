@@ -1,6 +1,6 @@
 //! Seeded random numbers. The generator is the simulator's, whose sequence is the same on every platform and in every version.
 
-pub use causet::node::Random;
+pub use causet_systems::node::Random;
 
 /// The draws that only tests need.
 pub trait Draws {

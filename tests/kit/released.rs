@@ -54,7 +54,7 @@ pub fn assert_none_lost(lost: impl IntoIterator<Item = impl ToString>) {
 #[track_caller]
 pub fn assert_report_is_kept(stored: &Path, written: &str) {
     let text = fs::read_to_string(stored).unwrap();
-    serde_json::from_str::<causet::outcome::FullReport>(&text).unwrap();
+    serde_json::from_str::<causet::outcome::Report>(&text).unwrap();
     assert_none_lost(fields(&parse(&text), "").difference(&fields(&parse(written), "")));
 }
 

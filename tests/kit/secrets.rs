@@ -2,7 +2,7 @@
 
 use super::attribute;
 use base64::prelude::{BASE64_STANDARD, Engine};
-use causet::statistics::mixed;
+use causet_report::statistics::mixed;
 use serde_json::{Value, json};
 use std::io::Read;
 

@@ -1,12 +1,12 @@
 //! Reads the explanations in a report, and checks their form.
 
 use super::run_in;
-use causet::outcome::{FullReport, Mechanism, RunExcerpt, Why, WhyBasis};
+use causet_report::outcome::{Mechanism, Report, RunExcerpt, Why, WhyBasis};
 use std::path::Path;
 
 /// The report of a command that finds a violation.
-pub fn violated(folder: &Path, arguments: &str) -> FullReport {
-    let report: FullReport = run_in(folder, &arguments.replacen(' ', " --report json ", 1)).exits(1).parse();
+pub fn violated(folder: &Path, arguments: &str) -> Report {
+    let report: Report = run_in(folder, &arguments.replacen(' ', " --report json ", 1)).exits(1).parse();
     report.why.iter().for_each(assert_well_formed);
     report
 }

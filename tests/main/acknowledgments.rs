@@ -1,8 +1,8 @@
 //! Which values an acknowledgment covers, for the invariant `synced-before-ack`.
 
 use crate::kit::{Desk, attributes};
-use causet::algorithms;
-use causet::pipeline::{self, Context, Inputs};
+use causet_pipeline::{self as pipeline, Context, Inputs};
+use causet_systems::algorithms;
 use serde_json::{Value, json};
 
 /// An exact event.

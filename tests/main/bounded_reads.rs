@@ -1,9 +1,9 @@
 //! `durable` bounds every read of a counter or a set, and decides final sums with many timed-out additions.
 
-use causet::harness::{CallError, workloads};
-use causet::node::Random;
 use causet_checkers::history::{Complete, Completion, HistoryBuilder, Value};
 use causet_checkers::{Query, check};
+use causet_harness::runner::{CallError, workloads};
+use causet_systems::node::Random;
 
 struct Step {
     function: &'static str,

@@ -131,8 +131,6 @@ fn no_crate_has_a_circle_of_imports() {
     for root in inner.chain([".".into(), "checkers".into()]) {
         let mut modules = BTreeMap::new();
         read(&root.join("src"), &[], &mut modules);
-        // `compat` is on both sides by design: it converts for the other modules, and they export its items at the released paths.
-        modules.retain(|module, _| module.first().is_none_or(|name| name != "compat"));
         assert_eq!(circles(imports(&modules)), Vec::<String>::new(), "{}", root.display());
     }
 }

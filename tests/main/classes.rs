@@ -1,10 +1,10 @@
 //! Shortcuts change no result: classes of spans, threads, tallies without rare operations, and remembered encodings.
 
 use crate::kit::{Desk, Draws, Launch, Random, causet};
-use causet::calls::{Failures, Family, Peers};
-use causet::causal::CausalOutline;
-use causet::detect::{Settings, Tallies, View, detect};
-use causet::store::{Any, NewEvent, NewSpan, SpanStore, StoreBuilder};
+use causet_analyses::detect::{Settings, Tallies, View, detect};
+use causet_traces::calls::{Failures, Family, Peers};
+use causet_traces::causal::CausalOutline;
+use causet_traces::store::{Any, NewEvent, NewSpan, SpanStore, StoreBuilder};
 use serde_json::{Value, json};
 
 const ATTRIBUTES: &[(&str, &[&str])] = &[

@@ -1,7 +1,7 @@
 //! Files written by the Collector: compressed message by message, and rotated in the middle of a message.
 
 use crate::kit::{Desk, Launch, Sketch, causet, decoded_spans, encoded, listing, run};
-use causet::formats;
+use causet_formats as formats;
 use std::fs;
 
 const ROTATED: &str = "testdata/collector/rotated";

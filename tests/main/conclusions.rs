@@ -1,7 +1,7 @@
 //! The first line of a violation: its name, its line numbers, and who accepts it.
 
 use crate::kit::{Desk, run};
-use causet::pipeline::{CheckOptions, Context, check, read_bytes};
+use causet_pipeline::{CheckOptions, Context, check, read_bytes};
 use serde_json::{Value, json};
 
 fn conclusion(history: &str) -> Value {

@@ -2,12 +2,12 @@
 //! The parser says where a mistake is.
 
 use crate::kit::{Desk, run};
-use causet::config::{Config, parse};
+use causet_gate::config::{Config, parse};
 use serde_json::{Map, Value, json};
 use std::path::Path;
 
 fn schema() -> Value {
-    serde_json::from_str(causet::config::SCHEMA).unwrap()
+    serde_json::from_str(causet_gate::config::SCHEMA).unwrap()
 }
 
 /// The parser's message about a file, if it rejects the file.
@@ -167,7 +167,7 @@ fn as_json(value: &toml::Value) -> Value {
 fn the_schema_and_the_reader_take_and_refuse_the_same_files() {
     let schema = jsonschema::validator_for(&schema()).unwrap();
     let folder = Desk::new();
-    let template = causet::config::TEMPLATE;
+    let template = causet_gate::config::TEMPLATE;
     let recorded = std::fs::read_dir("testdata/gate").unwrap().map(|entry| entry.unwrap().path());
     let recorded = recorded.filter(|path| path.extension().is_some_and(|extension| extension == "toml"));
     let recorded: Vec<String> = recorded.map(|path| std::fs::read_to_string(path).unwrap()).collect();
@@ -259,7 +259,7 @@ fn a_plan_has_the_changes_of_a_program_and_the_keys_without_a_public_field() {
     let text = "[[check]]\nwhere = 'failed'\n[[suppress]]\nrule = 'lost-update'\nobject = 'a'\nreason = 'b'\n";
     let mut loaded = parse(Path::new("causet.toml"), text.to_owned()).unwrap();
     loaded.config.checks.push(Default::default());
-    let plan = causet::pipeline::Plan::new(loaded).unwrap();
+    let plan = causet_pipeline::Plan::new(loaded).unwrap();
     assert_eq!(plan.checks.len(), 2);
 
     // Each change contradicts a key that only the file has.
@@ -267,7 +267,7 @@ fn a_plan_has_the_changes_of_a_program_and_the_keys_without_a_public_field() {
     loaded.path = "other.toml".into();
     loaded.config.checks[0].inputs.push(toml::Spanned::new(0..0, "history.jsonl".to_owned()));
     *loaded.config.suppressions[0].rule.get_mut() = "linearizable".to_owned();
-    let errors = causet::pipeline::Plan::new(loaded).err().unwrap();
+    let errors = causet_pipeline::Plan::new(loaded).err().unwrap();
     let [selection, object] = &errors[..] else { panic!("{errors:?}") };
     assert_eq!((&*selection.path, selection.position.as_deref()), ("other.toml", Some("line 2, column 9")));
     assert!(object.message.starts_with("only a race has an `object`"), "{object}");

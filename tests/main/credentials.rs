@@ -3,7 +3,7 @@
 use crate::kit::secrets::leak;
 use crate::kit::{Desk, attribute};
 use crate::private_values::{all_reports, fingerprints};
-use causet::statistics::mixed;
+use causet_report::statistics::mixed;
 use causet_traces::private::Privacy;
 use serde_json::json;
 

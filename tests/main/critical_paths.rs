@@ -1,8 +1,9 @@
 //! Critical paths of small traces: our own cases, and those that CRISP and Jaeger UI publish. Each file explains its format.
 
 use crate::public_data;
-use causet::causal::{Family, critical_path};
-use causet::store::{NewSpan, StoreBuilder};
+use causet_traces::calls::Family;
+use causet_traces::latency::critical_path;
+use causet_traces::store::{NewSpan, StoreBuilder};
 use std::collections::BTreeMap;
 use std::fs;
 use std::path::Path;

@@ -2,14 +2,12 @@
 
 use crate::kit::{Desk, Draws, Launch, Random, causet, decoded, encoded, files_of_type};
 use crate::{public_data, recordings};
-use causet::detect::{self, Settings, Tallies, View};
-use causet::formats::{self, Reading, by_id};
-use causet::store::SpanStore;
-use causet::{
-    causal::{CausalGraph, ExactOrder},
-    report,
-};
+use causet_analyses::detect::{self, Settings, Tallies, View};
 use causet_checkers::{Query, check};
+use causet_formats::{self as formats, Reading, by_id};
+use causet_render as report;
+use causet_traces::causal::{CausalGraph, ExactOrder};
+use causet_traces::store::SpanStore;
 use serde_json::Value;
 use std::fs;
 use std::path::Path;
@@ -230,11 +228,11 @@ fn formats_that_lose_something_lose_nothing_that_they_can_hold() {
             assert!(back.skipped.is_empty(), "{id}: {:?}", back.skipped);
             let back = back.spans.finish();
             assert_eq!(String::from_utf8(write(&back)).unwrap(), String::from_utf8(written).unwrap(), "{id}");
-            let held = |store: &causet::store::SpanStore| {
-                let span = |span: causet::store::StoredSpan<'_>| {
+            let held = |store: &causet_traces::store::SpanStore| {
+                let span = |span: causet_traces::store::StoredSpan<'_>| {
                     let (name, service) = (span.name_text().to_owned(), span.service_text().to_owned());
                     let events = span.events().map(|event| event.time / 1000).collect::<Vec<_>>();
-                    let error = span.status() == causet::store::StatusCode::Error;
+                    let error = span.status() == causet_traces::store::StatusCode::Error;
                     (span.trace_id(), span.id(), span.parent(), name, service, span.start() / 1000, error, events)
                 };
                 let mut spans: Vec<_> = store.iter().map(span).collect();
@@ -312,8 +310,8 @@ fn reports_follow_their_schema_and_can_be_read_again() {
         let report = ran.json();
         let errors: Vec<String> = schema.iter_errors(&report).map(|error| error.to_string()).collect();
         assert_eq!(errors, Vec::<String>::new(), "{arguments:?}");
-        let again: causet::outcome::FullReport = ran.parse();
-        let again = report::by_id("json").unwrap().render_full(&again, &report::Look::default());
+        let again: causet_report::outcome::Report = ran.parse();
+        let again = report::by_id("json").unwrap().render(&again, &report::Look::default());
         assert_eq!(serde_json::from_str::<Value>(&again).unwrap(), report, "{arguments:?}");
     }
 }

@@ -81,7 +81,7 @@ fn topic_table() -> String {
 fn format_table() -> String {
     let mark = |is_supported| if is_supported { "✓" } else { "–" };
     let mut table = String::from("| id | read | written | what |\n|---|---|---|---|\n");
-    for format in causet::formats::ALL {
+    for format in causet_formats::ALL {
         let id = format!("`{}`", format.entry.id);
         table += &row(&[&id, mark(format.is_read()), mark(format.is_written()), format.entry.summary]);
     }

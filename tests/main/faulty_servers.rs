@@ -1,7 +1,5 @@
 //! The faults that traces show, compared with those that the simulator injected.
 
-use causet::algorithms;
-use causet::node::Random;
 use causet_analyses::detect::{
     KnownLeaders, Settings, Tallies, View, add_server_findings, blame_servers, server_account,
 };
@@ -11,6 +9,8 @@ use causet_lab::locate::{FAULTY, FaultyRun, faulty_run};
 use causet_report::outcome::{
     Analysis, CallChange, CallStats, Changes, Confidence, Finding, RootCause, ServerAccount, ServerFault, Severity,
 };
+use causet_systems::algorithms;
+use causet_systems::node::Random;
 use causet_traces::calls::Family;
 use causet_traces::causal::CausalOutline;
 use causet_traces::store::{SpanStore, StoredSpan};

@@ -191,9 +191,9 @@ fn each_command_of_the_demo_prints_what_the_demo_quotes() {
 
 #[test]
 fn each_rule_of_sarif_is_explained() {
-    use causet::outcome::{PairOutcome, RaceKind};
+    use causet_report::outcome::{PairOutcome, RaceKind};
 
-    for rule in causet::report::OWN_RULES {
+    for rule in causet_render::OWN_RULES {
         run(&format!("explain {}", rule.id)).exits(0).says_all(&[rule.summary, rule.help]);
     }
     for id in RaceKind::ALL.map(RaceKind::id).into_iter().chain(PairOutcome::ALL.map(PairOutcome::id)) {

@@ -22,7 +22,7 @@ fn corpus() -> Vec<(String, Vec<Vec<u8>>)> {
 fn the_corpus_is_read() {
     let corpus = corpus();
     assert!(corpus.iter().all(|(_, inputs)| !inputs.is_empty()));
-    for format in causet::formats::ALL.iter().filter(|format| format.is_read()) {
+    for format in causet_formats::ALL.iter().filter(|format| format.is_read()) {
         assert!(corpus.iter().any(|(parser, _)| parser == format.entry.id), "{} has no corpus", format.entry.id);
     }
     corpus.par_iter().for_each(|(parser, inputs)| inputs.iter().for_each(|input| examine::examine(parser, input)));

@@ -376,7 +376,7 @@ fn a_baseline_or_suppression_may_name_the_span_inside_a_process() {
     folder.run("baseline write").exits(0);
     let path = folder.join("causet-baseline.json");
     let written = fs::read_to_string(&path).unwrap();
-    let fingerprint = |name| causet::outcome::fingerprint(&["fan-out", "shop", name]);
+    let fingerprint = |name| causet_report::outcome::fingerprint(&["fan-out", "shop", name]);
     for (name, expected) in names {
         fs::write(&path, written.replace(&fingerprint("GET /shelf"), &fingerprint(name))).unwrap();
         assert_eq!(gate(&folder, &config).code, expected, "{name}");

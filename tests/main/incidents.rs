@@ -1,9 +1,9 @@
 //! A small site with faults that are more than one slow or failing service, and changes that are no faults.
 
-use causet::outcome::{Report, RootCause};
-use causet::pipeline::{AnalyzeOptions, Context, Data, analyze, diff};
-use causet::statistics::mixed;
-use causet::store::{Any, NewSpan, StoreBuilder};
+use causet_pipeline::{AnalyzeOptions, Context, Data, analyze, diff};
+use causet_report::outcome::{Report, RootCause};
+use causet_report::statistics::mixed;
+use causet_traces::store::{Any, NewSpan, StoreBuilder};
 use std::ops::Range;
 
 /// The services with their calls. `db` records no spans.

@@ -2,12 +2,12 @@
 
 use crate::kit::{Desk, files_below};
 use crate::public_data;
-use causet::formats::{self, Reading, Source};
-use causet::outcome::Answer;
-use causet::pipeline::{self, CheckOptions, Context, Inputs};
 use causet_checkers::history::History;
 use causet_checkers::isolation::Level;
 use causet_checkers::{Query, prepare};
+use causet_formats::{self as formats, Reading, Source};
+use causet_pipeline::{self as pipeline, CheckOptions, Context, Inputs};
+use causet_report::outcome::Answer;
 use std::fs;
 use std::path::Path;
 

@@ -1,8 +1,8 @@
 //! Rules by key: against a direct evaluation on random spans, under the laws of verdicts, and on recordings.
 
 use crate::kit::{Desk, MS, Random, Sketch};
-use causet::outcome::Answer;
-use causet::pipeline::{Context, Inputs, Plan, Scale};
+use causet_pipeline::{Context, Inputs, Plan, Scale};
+use causet_report::outcome::Answer;
 use std::collections::BTreeSet;
 
 const RULES: [&str; 9] = [
@@ -72,15 +72,15 @@ fn judged(desk: &Desk, steps: &[Step], in_partitions: bool) -> Vec<(Answer, Stri
     desk.record(&steps.iter().map(|step| step.span.clone()).chain([first, last]).collect::<Vec<_>>());
     let text = "[traces]\ninputs = 'spans.jsonl'\n".to_owned()
         + &*RULES.map(|that| format!("[[expect]]\nthat = '{that}'\n")).concat();
-    let plan = Plan::new(causet::config::parse(&desk.join("causet.toml"), text).unwrap()).unwrap();
+    let plan = Plan::new(causet_gate::config::parse(&desk.join("causet.toml"), text).unwrap()).unwrap();
 
     let tiny = Scale { partition_spans: 2, ..crate::partitions::TINY };
-    let full = match in_partitions {
+    let report = match in_partitions {
         true => plan.run_at(&Inputs::default(), (tiny, desk), &Context::default()),
-        false => plan.run(&Inputs::default(), &Context::default()),
+        false => causet_pipeline::gate(&plan, &Inputs::default(), &Context::default()),
     };
-    assert_eq!(full.report.errors, []);
-    full.report.gate.unwrap().expectations.into_iter().map(|each| (each.answer, each.detail)).collect()
+    assert_eq!(report.errors, []);
+    report.gate.unwrap().expectations.into_iter().map(|each| (each.answer, each.detail)).collect()
 }
 
 fn answer(holds: bool) -> Answer {
@@ -231,10 +231,10 @@ fn mistakes_have_a_position() {
         (r#"leads_to("a", "b", by = "k", within = 3)"#, 38, "a duration"),
         (r#"leads_to("a", "b", by = "k", times = 0)"#, 29, "from 1"),
     ] {
-        let error = causet::gate::parse(text).unwrap_err();
+        let error = causet_gate::parse(text).unwrap_err();
         assert!(error.0 == at && error.1.contains(message), "{text}: {error:?}");
     }
-    assert!(causet::gate::parse(&"unique(by = ".repeat(10_000)).unwrap_err().1.contains("nested"));
+    assert!(causet_gate::parse(&"unique(by = ".repeat(10_000)).unwrap_err().1.contains("nested"));
 }
 
 #[test]

@@ -1,7 +1,7 @@
 //! The last spans of a killed server are a known loss if other spans prove that they are missing.
 
 use crate::kit::{Desk, Draws, MS, Random, attributes, decoded, otlp_line};
-use causet::formats::json_value;
+use causet_formats::json_value;
 use causet_traces::extract::{Scope, Sequences, extraction};
 use serde_json::{Value, json};
 use std::collections::BTreeMap;

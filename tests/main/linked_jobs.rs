@@ -2,8 +2,8 @@
 
 use crate::kit::secrets::unpacked;
 use crate::kit::{CLIENT, CONSUMER, Desk, Draws, MS, Random, SERVER, Sketch};
-use causet::outcome::Answer;
-use causet::pipeline::{AnalyzeOptions, Context, Inputs, Plan, Scale, analyze_in_partitions};
+use causet_pipeline::{AnalyzeOptions, Context, Inputs, Plan, Scale, analyze_in_partitions};
+use causet_report::outcome::Answer;
 use serde_json::{Value, json};
 use std::collections::BTreeSet;
 
@@ -61,15 +61,15 @@ fn verdicts_of(expectations: &[&str], desk: &Desk, spans: &[Sketch], in_partitio
     desk.record(spans);
     let text = "[traces]\ninputs = 'spans.jsonl'\n".to_owned()
         + &*expectations.iter().map(|that| format!("[[expect]]\nthat = '{that}'\n")).collect::<Vec<_>>().concat();
-    let plan = Plan::new(causet::config::parse(&desk.join("causet.toml"), text).unwrap()).unwrap();
+    let plan = Plan::new(causet_gate::config::parse(&desk.join("causet.toml"), text).unwrap()).unwrap();
 
     let tiny = Scale { partition_spans: 8, ..crate::partitions::TINY };
-    let full = match in_partitions {
+    let report = match in_partitions {
         true => plan.run_at(&Inputs::default(), (tiny, desk), &Context::default()),
-        false => plan.run(&Inputs::default(), &Context::default()),
+        false => causet_pipeline::gate(&plan, &Inputs::default(), &Context::default()),
     };
-    assert_eq!(full.report.errors, []);
-    let gate = full.report.gate.unwrap();
+    assert_eq!(report.errors, []);
+    let gate = report.gate.unwrap();
     Verdicts {
         answers: gate.expectations.iter().map(|each| each.answer).collect(),
         details: gate.expectations.into_iter().map(|each| each.detail).collect(),

@@ -2,7 +2,7 @@
 
 use crate::kit::logs::{START, events, load, protobuf};
 use crate::kit::{Desk, attribute};
-use causet::store::{SpanLog, SpanLogs};
+use causet_traces::store::{SpanLog, SpanLogs};
 use serde_json::{Value, json};
 
 const MS: u64 = 1_000_000;

@@ -1,8 +1,8 @@
 //! The overview of traces fits the screen, filters report what they omit, and exported pictures are well-formed.
 
 use crate::kit::{Launch, Ran, causet, run};
-use causet::outcome::Report;
-use causet::report::{Look, by_id};
+use causet_render::{Look, by_id};
+use causet_report::outcome::Report;
 use serde_json::{Value, json};
 use std::collections::BTreeMap;
 

@@ -7,8 +7,8 @@
 //! `CAUSET_LOSSES=100000 cargo test --test main -- losing` tests as many cases; `CAUSET_LOSS=N` repeats one.
 
 use crate::kit::{Desk, Draws, Random, decoded, encoded};
-use causet::outcome::{Answer, Report};
-use causet::pipeline::{self, CheckOptions, Context, Inputs, Plan};
+use causet_pipeline::{self as pipeline, CheckOptions, Context, Inputs, Plan};
+use causet_report::outcome::{Answer, Report};
 use std::fmt::Write as _;
 use std::fs;
 use std::io::Write as _;
@@ -114,7 +114,7 @@ fn configuration(random: &mut Random, is_redundant: bool, folder: &Path) -> (Str
         3 => {
             let known = histories(true)[1..2].to_vec();
             let (plan, report) = judge(folder, HISTORIES, &known);
-            pipeline::update_baseline(&plan, &report, true).unwrap();
+            plan.update_baseline(&report, true).unwrap();
             (HISTORIES.to_owned(), histories(is_redundant))
         }
         4 => ("[traces]\ninputs = [\"data\"]\n[analyze]\nfail-on = \"low\"\n".to_owned(), traces(is_redundant)),
@@ -263,14 +263,14 @@ fn judge(folder: &Path, configuration: &str, files: &Files) -> (Plan, Report) {
     let _ = fs::remove_dir_all(&data);
     fs::create_dir_all(&data).unwrap();
     files.iter().for_each(|(name, bytes)| fs::write(data.join(name), bytes).unwrap());
-    let loaded = causet::config::parse(&folder.join("causet.toml"), configuration.to_owned()).unwrap();
+    let loaded = causet_gate::config::parse(&folder.join("causet.toml"), configuration.to_owned()).unwrap();
     let plan = Plan::new(loaded).unwrap_or_else(|errors| panic!("{configuration}: {errors:?}"));
     let report = pipeline::gate(&plan, &Inputs::default(), &Context::default());
     (plan, report)
 }
 
 fn passes(report: &Report) -> bool {
-    report.answers().all(|answer| answer == Answer::Holds)
+    report.ruling().answers().all(|answer| answer == Answer::Holds)
 }
 
 /// Tests a case; answers with what was done if it passes.

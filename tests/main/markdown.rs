@@ -1,10 +1,10 @@
 //! The `markdown` report: its order, its size, and that text from the inputs stays text.
 
-use causet::report::{Look, by_id};
-use causet::statistics::mixed;
+use causet_render::{Look, by_id};
 use causet_report::outcome::{
     Certainty, Comparison, Finding, InputError, Race, RaceCoverage, Report, RootCause, Severity, SpanRef,
 };
+use causet_report::statistics::mixed;
 
 const PIECES: &[&str] = &[
     "@ann",
@@ -49,7 +49,7 @@ fn rendered(seed: u64, findings: u64, pieces: u64) -> String {
         let span = SpanRef { operation, span_id, ..SpanRef::default() };
         report.analysis.findings.push(Finding { title, span, ..Finding::default() });
     }
-    by_id("markdown").unwrap().text(&report, &Look::default())
+    by_id("markdown").unwrap().render(&report, &Look::default())
 }
 
 /// What is outside of code. As in CommonMark, code ends at the next run of backticks that is as long as the first.
@@ -95,7 +95,7 @@ fn races_come_before_changed_calls_and_the_cause() {
     for rule in ["error-status", Finding::STRUCTURE] {
         report.analysis.findings.push(Finding { rule: rule.to_owned(), ..Finding::default() });
     }
-    let window = causet::outcome::TimeWindow { traces: 30, start_ns: 0, end_ns: 1 };
+    let window = causet_report::outcome::TimeWindow { traces: 30, start_ns: 0, end_ns: 1 };
     report.analysis.compared = Some(Comparison { reference: window, suspect: window, searched: false, new: 0.0 });
     report.analysis.root_causes.push(RootCause { service: "pricing".to_owned(), ..RootCause::default() });
 
@@ -104,7 +104,7 @@ fn races_come_before_changed_calls_and_the_cause() {
     race.certainty = Certainty::Observed;
     report.set_races(vec![race], RaceCoverage::default());
 
-    let markdown = by_id("markdown").unwrap().text(&report, &Look::default());
+    let markdown = by_id("markdown").unwrap().render(&report, &Look::default());
     let parts = [
         "gate: violated",
         "### Races",

@@ -1,9 +1,9 @@
 //! Changes in what is asked for, where it is sent and what is recorded of it are no faults, and hide none.
 
-use causet::outcome::{Report, Severity};
-use causet::pipeline::{AnalyzeOptions, Context, Data, analyze, diff};
-use causet::statistics::mixed;
-use causet::store::{Any, NewSpan, StoreBuilder};
+use causet_pipeline::{AnalyzeOptions, Context, Data, analyze, diff};
+use causet_report::outcome::{Report, Severity};
+use causet_report::statistics::mixed;
+use causet_traces::store::{Any, NewSpan, StoreBuilder};
 
 /// Shares are in per cent, times in milliseconds.
 #[derive(Clone, Copy)]
@@ -163,7 +163,7 @@ fn a_smaller_pool_is_named_with_its_size() {
 #[test]
 fn a_cause_fails_a_diff_whose_base_is_too_small_to_show_it_in_any_call() {
     let context = Context::default();
-    let read = |path: &str| causet::pipeline::read(&causet::pipeline::Inputs::new([path]), &context);
+    let read = |path: &str| causet_pipeline::read(&causet_pipeline::Inputs::new([path]), &context);
     let (base, head) = (read("testdata/normal/rides.jsonl.zst"), read("testdata/rides/locked-table.jsonl.zst"));
     assert_eq!(
         diff(&base, &head, Some(Severity::Medium), &context).answer().map(|answer| answer.id()),

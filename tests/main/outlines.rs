@@ -1,10 +1,10 @@
 //! A query that reads only some columns of a Parquet file answers like one that reads all, and trusts no file wrongly.
 
 use crate::kit::{Desk, Launch, attribute, causet, decoded_spans, export};
-use causet::calls::Failures;
-use causet::formats::traces::parquet::{IndexedFile, OutlineNeeds, Sweep, TraceBatch, WantedTraces, encode};
-use causet::pipeline::{self, Context, Inputs, QueryOptions};
-use causet::store::{Any, NewSpan, OUTLINE_RULES, SpanStore, StoreBuilder};
+use causet_formats::traces::parquet::{IndexedFile, OutlineNeeds, Sweep, TraceBatch, WantedTraces, encode};
+use causet_pipeline::{self as pipeline, Context, Inputs, QueryOptions};
+use causet_traces::calls::Failures;
+use causet_traces::store::{Any, NewSpan, OUTLINE_RULES, SpanStore, StoreBuilder};
 use serde_json::json;
 
 /// Spans of every kind and status, some of them sampled, open, or failed only by an attribute.
@@ -152,7 +152,7 @@ fn the_rules_have_not_changed_unnoticed() {
     ];
     results.extend(defects.map(|defect| spans(4, |span| if span.id == 3 { defect(span) } else { span }).is_sound()));
 
-    let hash = results.iter().fold(1, |hash, &result| causet::statistics::mixed(hash) ^ u64::from(result));
+    let hash = results.iter().fold(1, |hash, &result| causet_report::statistics::mixed(hash) ^ u64::from(result));
     assert!(
         [hash, OUTLINE_RULES] == [0xecc4_512c_aa29_c261, 0xce64_582f_bb26_6d93],
         "spans are judged differently now: put {hash:#x} here, and into OUTLINE_RULES"

@@ -1,7 +1,7 @@
 //! Generated clusters whose faults overlap, hit no server in particular, or hit one that records little.
 
 use crate::kit::{Desk, attributes, otlp_line};
-use causet::node::Random;
+use causet_systems::node::Random;
 use serde_json::{Value, json};
 use std::collections::BTreeSet;
 use std::ops::Range;

@@ -85,7 +85,7 @@ fn the_states_on_the_page_are_those_of_a_valid_order() {
 
 /// Rounds of concurrent operations on two keys. Most writes are never read, so many orders are valid.
 fn history_with_many_orders(seed: u64) -> Vec<Value> {
-    let mut random = causet::node::Random::new(seed);
+    let mut random = causet_systems::node::Random::new(seed);
     let mut values = [None; 2];
     let mut lines = Vec::new();
     for at in 0..40 {

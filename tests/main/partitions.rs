@@ -1,11 +1,12 @@
 //! Work in partitions on one machine, against the same in memory.
 
 use crate::kit::{Desk, Draws, Random, encoded, export};
-use causet::formats::{UnknownFields, by_id};
-use causet::outcome::{Answer, CallChange, CallStats, Severity};
-use causet::pipeline::{
-    self, AnalyzeOptions, Context, DiffOptions, Division, Filter, Inputs, Moment, Plan, Scale, analyze_in_partitions,
+use causet_formats::{UnknownFields, by_id};
+use causet_pipeline::{
+    self as pipeline, AnalyzeOptions, Context, DiffOptions, Division, Filter, Inputs, Moment, Plan, Scale,
+    analyze_in_partitions,
 };
+use causet_report::outcome::{Answer, CallChange, CallStats, Severity};
 use serde_json::{Value, json};
 
 /// Nothing fits, but the sample is everything.
@@ -85,7 +86,7 @@ fn the_report_is_that_from_memory_and_no_file_stays() {
         if !reference.is_empty() {
             options.compare_with(&pipeline::read(&Inputs::new(&reference), &context).spans, |_| true);
         }
-        let expected = pipeline::verbs::analyze(&pipeline::read(&inputs, &context), &options, &context).unwrap();
+        let expected = pipeline::analyze(&pipeline::read(&inputs, &context), &options, &context).unwrap();
         assert!(expected.analysis.summary.unwrap().traces > 1);
         let mut all = Vec::new();
         // Rows with the same number of calls are in the order of their names, or of their first spans.
@@ -202,18 +203,18 @@ fn a_gate_has_the_answers_from_memory() {
         let text = format!(
             "[traces]\ninputs = 'data'\nincomplete = '{incomplete}'\n[analyze]\nfail-on = 'high'\n{expectations}"
         );
-        let plan = Plan::new(causet::config::parse(&folder.join("causet.toml"), text).unwrap()).unwrap();
+        let plan = Plan::new(causet_gate::config::parse(&folder.join("causet.toml"), text).unwrap()).unwrap();
         let divided = plan.run_at(&Inputs::default(), (Scale { partition_spans: 40, ..TINY }, &folder), &context);
-        let [found, expected] = [divided, plan.run(&Inputs::default(), &context)].map(|full| {
-            let (gate, report) = (full.gate.as_ref().unwrap(), &full.report);
+        let [found, expected] = [divided, causet_pipeline::gate(&plan, &Inputs::default(), &context)].map(|report| {
+            let gate = report.gate.as_ref().unwrap();
             assert_eq!((gate.expectations.len(), &report.errors[..]), (EXPECTATIONS.len(), &[][..]), "seed {seed}");
             answers.extend(gate.expectations.iter().map(|each| format!("{:?}", each.answer)));
             // Which trace is the first one depends on the order in which they are seen.
             let general = |text: &str| text.split("first").next().unwrap().to_owned();
             let expectations = gate.expectations.iter().map(|each| json!([each.answer, general(&each.detail), each.exemplars.len()]));
             let gaps: Vec<String> = gate.gaps.iter().map(|gap| general(&gap.message)).collect();
-            json!({"answer": full.answer(), "expectations": Vec::from_iter(expectations), "gaps": gaps, "inputs": report.inputs,
-                "findings": report.analysis.findings, "spans": report.analysis.spans(), "repairs": full.repairs})
+            json!({"answer": report.answer(), "expectations": Vec::from_iter(expectations), "gaps": gaps, "inputs": report.inputs,
+                "findings": report.analysis.findings, "spans": report.analysis.spans(), "repairs": report.repairs})
         });
         let mut all = Vec::new();
         differences(&found, &expected, "", &mut all);
@@ -221,14 +222,14 @@ fn a_gate_has_the_answers_from_memory() {
     }
     assert!(answers.len() >= 3, "{answers:?}");
     let plan = format!("[traces]\ninputs = 'data'\n{expectations}");
-    let plan = Plan::new(causet::config::parse(&folder.join("causet.toml"), plan).unwrap()).unwrap();
+    let plan = Plan::new(causet_gate::config::parse(&folder.join("causet.toml"), plan).unwrap()).unwrap();
     let without_space = plan.run_at(&Inputs::default(), (TINY, &folder.join("missing")), &context);
     assert!(without_space.errors[0].message.contains("set TMPDIR"));
     assert_ne!(without_space.answer(), Some(Answer::Holds));
     // The traces are only searched for operations that no check covers.
     folder.copy("testdata/histories/cas-register/holds.log", "history");
     let plan = "[traces]\ninputs = 'data'\n[[check]]\ninputs = 'history'\nmodel = 'cas-register'".to_owned();
-    let plan = Plan::new(causet::config::parse(&folder.join("causet.toml"), plan).unwrap()).unwrap();
+    let plan = Plan::new(causet_gate::config::parse(&folder.join("causet.toml"), plan).unwrap()).unwrap();
     for (spill, errors) in [(folder.to_path_buf(), 0), (folder.join("missing"), 1)] {
         assert_eq!(plan.run_at(&Inputs::default(), (TINY, &spill), &context).errors.len(), errors);
     }
@@ -244,7 +245,7 @@ fn a_diff_has_the_changes_from_memory_however_small_its_sample() {
     let with = |sample_spans| {
         let spill = (Scale { sample_spans, partition_spans: 2000, ..TINY }, &*folder);
         let options = DiffOptions { fail_on: Some(Severity::Medium), ..DiffOptions::default() };
-        causet::outcome::Report::from(
+        causet_report::outcome::Report::from(
             pipeline::diff_in_partitions((&head, &base), &options, spill, &context).unwrap().unwrap(),
         )
     };
@@ -301,7 +302,7 @@ fn a_diff_within_one_input_is_that_from_memory() {
     {
         let options = DiffOptions { filter, division, fail_on: Some(Severity::Medium) };
         let found = pipeline::diff_in_partitions((&inputs, &[]), &options, (SMALL, &folder), &context).unwrap();
-        let (expected, mut all) = (pipeline::verbs::diff(&[&data], &options, &context), Vec::new());
+        let (expected, mut all) = (pipeline::diff_selected(&[&data], &options, &context), Vec::new());
         differences(&json!(found.unwrap()), &json!(expected.unwrap()), "", &mut all);
         assert!(all.is_empty(), "{options:?}: {all:#?}");
     }
@@ -320,7 +321,7 @@ fn a_selection_that_does_not_fit_is_converted_in_partitions() {
     let [found, expected] = [pipeline::read_bytes("out", &bytes, &context).spans, expected];
     assert_eq!(found.len(), expected.len());
     // Each span is a duplicate of its original, in all fields.
-    let mut both = causet::store::StoreBuilder::new();
+    let mut both = causet_traces::store::StoreBuilder::new();
     [&found, &expected].into_iter().for_each(|store| both.append_store(store));
     assert_eq!(both.finish().distinct().0.len(), expected.len());
 }
@@ -336,7 +337,7 @@ fn logs_are_joined_in_partitions() {
     folder.write("b", format!(r#"{{"resourceLogs":[{{"scopeLogs":[{{"logRecords":[{log}]}}]}}]}}"#));
     let (inputs, options) = (Inputs::new([folder.to_str().unwrap()]), AnalyzeOptions::default());
     let found = analyze_in_partitions(&options, (&inputs, &[]), (TINY, &folder), &context).unwrap().unwrap();
-    let expected = pipeline::verbs::analyze(&pipeline::read(&inputs, &context), &options, &context).unwrap();
+    let expected = pipeline::analyze(&pipeline::read(&inputs, &context), &options, &context).unwrap();
     assert_eq!((&found.inputs, &found.analysis.findings), (&expected.inputs, &expected.analysis.findings));
     assert_eq!((found.inputs[0].ignored.duplicates, found.inputs[1].ignored.logs), (1, 0));
 }
@@ -347,8 +348,7 @@ fn causes_come_from_all_selected_traces_and_survive_smaller_samples() {
     let inputs = Inputs::new(["testdata/rides/locked-table.jsonl.zst"]);
     for filter in [Filter::default(), filters()[2].clone()].into_iter().skip(crate::sized(1, 0)) {
         let options = AnalyzeOptions { filter, search: true, ..AnalyzeOptions::default() };
-        let expected =
-            pipeline::verbs::analyze(&pipeline::read(&inputs, &context), &options, &context).unwrap().analysis;
+        let expected = pipeline::analyze(&pipeline::read(&inputs, &context), &options, &context).unwrap().analysis;
         for answer_bytes in [u64::MAX, 0] {
             let spill = (Scale { sample_spans: 2000, answer_bytes, ..SMALL }, &*folder);
             let found = analyze_in_partitions(&options, (&inputs, &[]), spill, &context).unwrap().unwrap();

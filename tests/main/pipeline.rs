@@ -2,11 +2,11 @@
 //! handed in.
 
 use crate::kit::Desk;
-use causet::formats::Format;
-use causet::outcome::Answer;
-use causet::pipeline::{self, AnalyzeOptions, CheckOptions, Context, Done, Inputs, Limits, Progress};
 use causet_checkers::budget::Stop;
 use causet_checkers::verdict::CauseKind;
+use causet_formats::Format;
+use causet_pipeline::{self as pipeline, AnalyzeOptions, CheckOptions, Context, Done, Inputs, Limits, Progress};
+use causet_report::outcome::Answer;
 use std::sync::atomic::{AtomicU64, Ordering};
 use std::sync::{Arc, Mutex};
 use std::time::Duration;
@@ -43,7 +43,7 @@ fn every_stage_reports_progress() {
     let rides = "testdata/normal/rides.jsonl.zst";
     let data = pipeline::read(&Inputs::new([rides]), &context);
     pipeline::analyze(&data, &AnalyzeOptions::default(), &context).unwrap();
-    pipeline::convert(&data, causet::formats::by_id("dot").unwrap(), || Ok(std::io::sink()), &context).unwrap();
+    pipeline::convert(&data, causet_formats::by_id("dot").unwrap(), || Ok(std::io::sink()), &context).unwrap();
     pipeline::check_each(&Inputs::new(["testdata/histories/kv"]), &CheckOptions::default(), &context, |_| {});
     let stages = std::mem::take(&mut *recorder.stages.lock().unwrap());
     let reading = format!("reading {rides}");
@@ -77,7 +77,7 @@ fn inputs() -> Vec<(&'static str, Vec<u8>)> {
         let (header, body) = text.split_at(text.split_inclusive('\n').take(header).map(str::len).sum());
         (header.to_owned() + &body.repeat((1 << 20) / body.len())).into_bytes()
     };
-    let readable = causet::formats::ALL.iter().filter(|format| format.is_read());
+    let readable = causet_formats::ALL.iter().filter(|format| format.is_read());
     let input = |format: &'static Format| {
         let id = format.entry.id;
         let bytes = match id {
@@ -205,4 +205,31 @@ fn operations_under_other_names_lead_to_a_suggestion() {
     let options = CheckOptions { model: Some("kv".to_owned()), ..CheckOptions::default() };
     let report = pipeline::check(&data, &options, &context);
     assert_eq!(report.results[0].cause.as_ref().unwrap().detail, suggestion);
+}
+
+#[test]
+fn the_library_reports_the_warnings_of_the_command() {
+    let history = br#"
+        {"process":"a","f":"enqueue","input":1,"call":0,"return":1}
+        {"process":"a","f":"enqueue","input":2,"call":2,"return":3}
+        {"process":"a","f":"dequeue","output":2,"call":4,"return":5}
+    "#;
+    let context = Context::default();
+    let options = CheckOptions { model: Some("queue".to_owned()), ..CheckOptions::default() };
+
+    let report = causet::pipeline::check(&pipeline::read_bytes("history", history, &context), &options, &context);
+    assert!(report.remarks.iter().any(|remark| remark.text.contains("not in FIFO order")), "{report:#?}");
+}
+
+#[test]
+fn an_error_tells_a_filter_from_a_condition() {
+    let context = Context::default();
+    let data = pipeline::read(&Inputs::new(["testdata/gate/bad.jsonl"]), &context);
+
+    let mut options = pipeline::QueryOptions::default();
+    options.filter.services.push("nobody".to_owned());
+    assert!(matches!(pipeline::query(&data, &options, &context), Err(pipeline::Error::Filter(_))));
+
+    options.conditions.push("status ==".to_owned());
+    assert!(matches!(pipeline::query(&data, &options, &context), Err(pipeline::Error::Condition(_))));
 }

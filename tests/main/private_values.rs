@@ -21,7 +21,7 @@ fn unpacked_run(folder: &Path, arguments: &str) -> (i32, String) {
 
 /// The exit code, and the reports in all formats.
 pub(crate) fn all_reports(folder: &Path, arguments: &str) -> (i32, String) {
-    let formats = causet::report::ALL.iter().map(|renderer| renderer.entry.id).filter(|id| *id != "csv");
+    let formats = causet_render::ALL.iter().map(|renderer| renderer.entry.id).filter(|id| *id != "csv");
     let reports: String = formats.clone().map(|id| format!(" --report {id}=report.{id}")).collect();
     let (code, mut text) = unpacked_run(folder, &format!("{arguments} -vv{reports}"));
     for path in formats.map(|id| folder.join(format!("report.{id}"))) {

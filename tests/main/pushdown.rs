@@ -1,10 +1,10 @@
 //! Filters that are pushed down to the files, and queries that aggregate in batches, against the same on all spans in memory.
 
 use crate::kit::{Desk, Draws, Random, encoded};
-use causet::formats::traces::parquet::encode_in_groups;
-use causet::pipeline::{self, AnalyzeOptions, Context, Filter, Inputs, Moment, QueryOptions, Scale};
-use causet::statistics::mixed;
-use causet::store::{Any, NewLink, NewSpan, SpanStore, StoreBuilder};
+use causet_formats::traces::parquet::encode_in_groups;
+use causet_pipeline::{self as pipeline, AnalyzeOptions, Context, Filter, Inputs, Moment, QueryOptions, Scale};
+use causet_report::statistics::mixed;
+use causet_traces::store::{Any, NewLink, NewSpan, SpanStore, StoreBuilder};
 use serde_json::{Value, json};
 
 const START_NS: u64 = 1_700_000_000_000_000_000;
@@ -191,16 +191,17 @@ fn a_query_in_batches_is_that_of_everything() {
             // With a period, the first finds the traces, and the second aggregates in batches.
             let scale = Scale { small_spans: random.choose(&[100, 0]), ..TINY };
             let found = pipeline::query_inputs(&inputs, &options, scale, &|_| {}, &context);
-            let [found, expected] = [found, pipeline::verbs::query(&all, &options, &context)].map(|report| {
-                let Ok(mut report) = report else { return Value::Null };
-                report.repairs.sort_by(|a, b| a.id.cmp(&b.id));
-                // Which span is the first depends on the order of the batches.
-                let texts = report.remarks.iter_mut().map(|remark| &mut remark.text);
-                texts
-                    .chain(report.cause.iter_mut().map(|cause| &mut cause.detail))
-                    .for_each(|text| text.truncate(text.find("(first").unwrap_or(text.len())));
-                if options.filter.is_empty() { json!(report) } else { of_selection(json!(report)) }
-            });
+            let [found, expected] =
+                [found, pipeline::query(&all, &options, &context).map_err(String::from)].map(|report| {
+                    let Ok(mut report) = report else { return Value::Null };
+                    report.repairs.sort_by(|a, b| a.id.cmp(&b.id));
+                    // Which span is the first depends on the order of the batches.
+                    let texts = report.remarks.iter_mut().map(|remark| &mut remark.text);
+                    texts
+                        .chain(report.cause.iter_mut().map(|cause| &mut cause.detail))
+                        .for_each(|text| text.truncate(text.find("(first").unwrap_or(text.len())));
+                    if options.filter.is_empty() { json!(report) } else { of_selection(json!(report)) }
+                });
             assert_same(&found, &expected, &format!("seed {seed}, {options:?}"));
         }
     }
@@ -265,7 +266,7 @@ fn the_marks_of_the_redis_hooks_count_in_no_input() {
     let inputs = Inputs::new([folder.display().to_string()]);
     let early = Filter { until: Some(Moment::At(START_NS + 3 * SECOND)), ..Filter::default() };
     for filter in [Filter::default(), early] {
-        let report = causet::pipeline::read_selected(&inputs, &filter, false, TINY, &context).new_report("analyze");
+        let report = causet_pipeline::read_selected(&inputs, &filter, false, TINY, &context).report("analyze");
         assert_eq!(Vec::from_iter(report.inputs.iter().map(|input| input.spans)), [30, 0], "{filter:?}");
     }
 }

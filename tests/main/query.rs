@@ -1,11 +1,11 @@
 //! `causet query`: its numbers are those of the overview and the gate, and any attribute is safe in every report.
 
 use crate::kit::{Desk, Launch, Ran, attribute, causet, export, run};
-use causet::outcome::FullReport;
-use causet::pipeline::{self, Context, Inputs, QueryOptions};
-use causet::query::polars::prelude::DataType;
-use causet::query::{attribute_keys, span_frame};
-use causet::report::{self, Look};
+use causet_formats::query::polars::prelude::DataType;
+use causet_formats::query::{attribute_keys, span_frame};
+use causet_pipeline::{self as pipeline, Context, Inputs, QueryOptions};
+use causet_render::{self as report, Look};
+use causet_report::outcome::Report;
 use serde_json::{Value, json};
 use unicode_width::UnicodeWidthStr;
 
@@ -200,7 +200,7 @@ fn a_limit_keeps_the_largest_groups_and_the_report_fits_its_schema() {
     assert_eq!((&report["filtered"]["rows"], &report["verdict"]), (&json!({"groups": 2}), &Value::Null));
     let schema = jsonschema::validator_for(&serde_json::from_str(&report::schema()).unwrap()).unwrap();
     assert_eq!(schema.iter_errors(&report).map(|error| error.to_string()).collect::<Vec<_>>(), [""; 0]);
-    let read: FullReport = serde_json::from_value(report.clone()).unwrap();
+    let read: Report = serde_json::from_value(report.clone()).unwrap();
     assert_eq!(json!(read.rows), report["rows"]);
 }
 
@@ -212,7 +212,7 @@ fn the_table_fits_a_terminal_and_does_not_control_it() {
     let report = pipeline::query(&data, &options(&[], &["a", "b\u{1b}c", "service"]), &context).unwrap();
     for width in [40, 60, 80, 240] {
         let look = Look { width, height: Some(24), ..Look::default() };
-        let text = report::by_id("text").unwrap().render_full(&report, &look);
+        let text = report::by_id("text").unwrap().render(&report, &look);
         let text = ["\u{1b}[0m", "\u{1b}[1m", "\u{1b}[2m"].iter().fold(text, |text, style| text.replace(style, ""));
         assert!(!text.contains(['\u{1b}', '\u{7}', '\u{202e}']), "{text:?}");
         let lines: Vec<&str> = text.lines().collect();
@@ -238,5 +238,5 @@ fn a_frame_has_typed_columns() {
     assert_eq!(column("duration_ns").u64().unwrap().iter().collect::<Vec<_>>(), [None, Some(2_000_000)]);
     assert_eq!(column("failed").bool().unwrap().iter().collect::<Vec<_>>(), [Some(false), Some(true)]);
     assert!(span_frame(&data.spans, &["int", "int"]).is_err());
-    assert_eq!(span_frame(&causet::store::SpanStore::default(), &["int"]).unwrap().shape(), (0, 12));
+    assert_eq!(span_frame(&causet_traces::store::SpanStore::default(), &["int"]).unwrap().shape(), (0, 12));
 }

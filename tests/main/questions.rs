@@ -1,8 +1,8 @@
 //! Conditions on relatives, numbers in attributes, `diff` within one input, and the filters of `diff` and `convert`.
 
 use crate::kit::{Desk, Launch, Ran, causet};
-use causet::pipeline::{self, Context, Data, QueryOptions};
-use causet::statistics::mixed;
+use causet_pipeline::{self as pipeline, Context, Data, QueryOptions};
+use causet_report::statistics::mixed;
 use serde_json::{Value, json};
 use std::collections::BTreeSet;
 

@@ -3,7 +3,7 @@
 use crate::kit::secrets::{leak, traces};
 use crate::kit::{Desk, Draws, Random};
 use crate::partitions::TINY;
-use causet::pipeline::{self, AnalyzeOptions, Context, DiffOptions, Inputs};
+use causet_pipeline::{self as pipeline, AnalyzeOptions, Context, DiffOptions, Inputs};
 use causet_report::outcome::{Finding, Quotation, Report, RootCause};
 use causet_traces::private::Privacy;
 
@@ -92,10 +92,10 @@ fn quotations_survive_partitions() {
 fn quotations_reach_the_announcements_of_the_collector() {
     let desk = incident();
     let data = pipeline::read(&Inputs::new([desk.path("head.json")]), &Context::default());
-    let options = causet::collect::CollectOptions::default();
+    let options = causet_collect::CollectOptions::default();
     let start = std::time::Instant::now();
 
-    let mut live = causet::collect::LiveTraces::new(&options, start);
+    let mut live = causet_collect::LiveTraces::new(&options, start);
     live.add(&data.spans, start + options.delay);
     let (_, news) = live.judge(start + options.delay * 3, true).unwrap();
     assert_sentences_are_redacted(news.unwrap());

@@ -1,8 +1,8 @@
 //! `VectorClock`, and the order that only recorded clocks show.
 
 use crate::kit::{CLIENT, Desk, Draws, MS, Random, Sketch, attributes, decoded, otlp_line};
-use causet::causal::{At, Comparer, VectorClock};
-use causet::node::{NodeId, codec};
+use causet_systems::node::{NodeId, codec};
+use causet_traces::causal::{At, Comparer, VectorClock};
 use serde_json::{Value, json};
 use std::collections::{BTreeMap, BTreeSet};
 

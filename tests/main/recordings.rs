@@ -2,9 +2,9 @@
 //! Nezha recorded (`rca` in the public data).
 
 use crate::public_data;
-use causet::formats::{Reading, Source, by_id};
-use causet::lab::incidents::{Incident, Label};
-use causet::store::SpanStore;
+use causet_formats::{Reading, Source, by_id};
+use causet_lab::incidents::{Incident, Label};
+use causet_traces::store::SpanStore;
 use serde::Deserialize;
 use serde::de::DeserializeOwned;
 use std::collections::BTreeMap;

@@ -168,7 +168,7 @@ fn the_reports_of_0_1_5_deserialize_and_their_fields_are_written() {
 
     for report in ["provoke-app", "provoke-tests"] {
         let text = folder.read(format!("reports/{report}.json"));
-        serde_json::from_str::<causet::outcome::FullReport>(&text).unwrap();
+        serde_json::from_str::<causet::outcome::Report>(&text).unwrap();
     }
 }
 
@@ -294,7 +294,7 @@ fn the_files_of_the_later_release_open_whole() {
     assert_eq!(spans(&folder, "traces.parquet"), spans(&folder, "traces.jsonl"));
     folder.run("check run").exits(0);
     let text = folder.read("report.json");
-    serde_json::from_str::<causet::outcome::FullReport>(&text).unwrap();
+    serde_json::from_str::<causet::outcome::Report>(&text).unwrap();
     let written = folder.run("check history.jsonl --report json").exits(1).json();
     assert_none_lost(fields(&parse(&text), "").difference(&fields(&written, "")));
 }
@@ -427,7 +427,7 @@ fn formats_are_still_read_and_written() {
     for line in promised_lines("formats.txt") {
         let (direction, ids) = line.split_once(' ').unwrap();
         let able =
-            causet::formats::ALL.iter().filter(|of| if direction == "read" { of.is_read() } else { of.is_written() });
+            causet_formats::ALL.iter().filter(|of| if direction == "read" { of.is_read() } else { of.is_written() });
         let able: Vec<&str> = able.map(|format| format.entry.id).collect();
         assert_none_lost(ids.split(' ').filter(|id| !able.contains(id)).map(|id| format!("{id} is {direction}")));
     }

@@ -4,7 +4,7 @@
 
 use crate::kit::files_of_type;
 use crate::kit::released::parse;
-use causet::outcome::FullReport;
+use causet::outcome::Report;
 use causet::report::{Look, by_id};
 use std::fs;
 use std::path::{Path, PathBuf};
@@ -24,10 +24,10 @@ fn stored_reports() -> Vec<PathBuf> {
 
 /// The report as it is printed by default, and then with all its details.
 fn rendered(file: &Path) -> String {
-    let report: FullReport = serde_json::from_str(&fs::read_to_string(file).unwrap()).unwrap();
+    let report: Report = serde_json::from_str(&fs::read_to_string(file).unwrap()).unwrap();
     let looks = [Look::default(), Look { verbosity: 1, limit: None, ..Look::default() }];
 
-    let texts = looks.map(|look| by_id("text").unwrap().render_full(&report, &look));
+    let texts = looks.map(|look| by_id("text").unwrap().render(&report, &look));
     anstream::adapter::strip_str(&texts.join("\n======== with -v ========\n\n")).to_string()
 }
 

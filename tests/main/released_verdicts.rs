@@ -8,7 +8,7 @@
 
 use crate::kit::verdicts::{Facts, assert_kept, listed_facts};
 use crate::kit::{files_of_type, run_in};
-use causet::outcome::{Report, Severity};
+use causet_report::outcome::{Report, Severity};
 use std::collections::BTreeSet;
 use std::path::Path;
 

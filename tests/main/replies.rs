@@ -1,8 +1,8 @@
 //! A reply that never arrived orders nothing, and shows no clock skew.
 
 use crate::kit::{CLIENT, Desk, Draws, MS, Random, SERVER, Sketch, decoded_spans};
-use causet::causal::{CausalGraph, ClockOffsets, EdgeKind, EventId, EventKind, TraceProblem};
-use causet::store::SpanStore;
+use causet_traces::causal::{CausalGraph, ClockOffsets, EdgeKind, EventId, EventKind, TraceProblem};
+use causet_traces::store::SpanStore;
 use std::collections::{BTreeMap, BTreeSet};
 
 const HTTP: &str = "http.response.status_code";

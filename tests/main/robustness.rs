@@ -1,9 +1,11 @@
 //! Damaged, truncated, deeply nested, long and huge inputs: no panic, no hang, and no data lost without a message.
 
 use crate::kit::{Desk, Draws, Random, decoded, encoded, listing};
-use causet::causal::{CausalGraph, ExactOrder, critical_path, disagreements, overview};
-use causet::formats::{self, Format, Reading, Source, by_id};
-use causet::store::{NewSpan, StoreBuilder};
+use causet_analyses::overview::overview;
+use causet_formats::{self as formats, Format, Reading, Source, by_id};
+use causet_traces::causal::{CausalGraph, ExactOrder, disagreements};
+use causet_traces::latency::critical_path;
+use causet_traces::store::{NewSpan, StoreBuilder};
 use std::fs;
 
 fn read(format: &Format, bytes: impl Into<Vec<u8>>) -> Reading {
@@ -392,7 +394,7 @@ fn real_files_damaged_at_random_are_read_as_far_as_they_go() {
 }
 
 /// Reads the files of a new folder in order; returns their accounts, and the reading after the last history.
-fn read_folder(files: &[(&str, &str)]) -> (Vec<causet::outcome::InputAccount>, Reading) {
+fn read_folder(files: &[(&str, &str)]) -> (Vec<causet_report::outcome::InputAccount>, Reading) {
     let folder = Desk::with(files);
     let (places, errors) =
         formats::input::expand(&[folder.to_str().unwrap().to_owned()], &Default::default(), &|| true);
@@ -427,7 +429,7 @@ fn a_rotated_history_is_one_history() {
         assert!(account.path.ends_with("h.jsonl") && account.skipped.first()[0].position.contains("h.jsonl, line "));
         let (store, history) = (reading.spans.finish(), reading.history.finish());
         for index in 0..4 {
-            let position = causet::store::ReadPosition::from_bits(history.position(index).unwrap());
+            let position = causet_traces::store::ReadPosition::from_bits(history.position(index).unwrap());
             let (name, _, line) = store.place(position).unwrap();
             let file = files.iter().find(|(file, _)| name.ends_with(file)).unwrap().1;
             let found = file.lines().nth(line as usize - 1).unwrap();

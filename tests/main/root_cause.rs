@@ -1,12 +1,12 @@
 //! Root causes: recorded incidents, normal traffic, and errors that callers propagate.
 
 use crate::recordings::{incidents, normal_traffic, public_incidents};
-use causet::causal::Family;
-use causet::outcome::{Analysis, Confidence};
-use causet::pipeline::{self, AnalyzeOptions, Context};
-use causet::root_cause::{Traffic, compare, scores, search, suspects};
-use causet::statistics::mixed;
-use causet::store::{Any, NewEvent, NewLink, NewSpan, SpanStore, StoreBuilder};
+use causet_analyses::root_cause::{Traffic, compare, scores, search, suspects};
+use causet_pipeline::{self as pipeline, AnalyzeOptions, Context};
+use causet_report::outcome::{Analysis, Confidence};
+use causet_report::statistics::mixed;
+use causet_traces::calls::Family;
+use causet_traces::store::{Any, NewEvent, NewLink, NewSpan, SpanStore, StoreBuilder};
 
 #[test]
 #[ignore = "slow"]

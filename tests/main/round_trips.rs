@@ -1,8 +1,8 @@
 //! Converts random traces from OTLP to another format and back: nothing is lost except what the format declares.
 
 use crate::kit::{Draws, Random, decoded_spans, encoded};
-use causet::formats::{self, Format, Writes};
-use causet::store::SpanStore;
+use causet_formats::{self as formats, Format, Writes};
+use causet_traces::store::SpanStore;
 use serde_json::{Value, json};
 use std::collections::BTreeMap;
 

@@ -1,9 +1,9 @@
 //! The command reads the JSON lines of the Rust recorder as the history that was recorded.
 
 use crate::kit::{Desk, Draws, Random};
-use causet::pipeline::{Context, read_bytes};
 use causet_checkers::history::{History, Value};
 use causet_checkers::recorder::HistoryRecorder;
+use causet_pipeline::{Context, read_bytes};
 
 fn any_value(random: &mut Random, depth: u64) -> Value {
     let texts = ["", "x", "1", "a \"b\" \\", "\n\t\0\u{1f}\u{7f}", "é\u{2028}😀"];

@@ -3,13 +3,13 @@
 //! not tolerate ends in a violation.
 
 use crate::kit::files_of_type;
-use causet::lab::{self, Experiment, JudgedBy, Played, Script, files, play};
-use causet::node::{Mutant, System};
-use causet::outcome::Answer;
-use causet::pipeline::{self, Context, SimulateOptions};
 use causet_checkers::Shrink;
 use causet_checkers::budget::Stop;
+use causet_lab::{self as lab, Experiment, JudgedBy, Played, Script, files, play};
+use causet_pipeline::{self as pipeline, Context, SimulateOptions};
+use causet_report::outcome::Answer;
 use causet_systems::algorithms;
+use causet_systems::node::{Mutant, System};
 use std::path::{Path, PathBuf};
 
 /// The text of a script says this if only an invariant breaks.

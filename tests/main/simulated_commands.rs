@@ -1,13 +1,13 @@
 //! Expiry and transactions of `raft` and `cache` in the simulator.
 
-use causet::lab::{self, Experiment, JudgedBy, files};
-use causet::node::host::Observed;
-use causet::node::{ClientOperation, NodeId, Performed, Response};
-use causet::outcome::Answer;
-use causet::sim::{MILLISECOND, Recording, SECOND};
 use causet_checkers::Shrink;
 use causet_checkers::history::Value;
+use causet_lab::{self as lab, Experiment, JudgedBy, files};
+use causet_report::outcome::Answer;
 use causet_systems::algorithms;
+use causet_systems::node::host::Observed;
+use causet_systems::node::{ClientOperation, NodeId, Performed, Response};
+use causet_systems::sim::{MILLISECOND, Recording, SECOND};
 
 const SYSTEMS: [&str; 2] = ["raft", "cache"];
 

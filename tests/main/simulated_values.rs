@@ -1,11 +1,11 @@
 //! Texts, overwrites and names of any kind keep the promises of their systems under faults.
 
-use causet::lab::{self, Experiment};
-use causet::node::{ClientOperation, Draw, Response, Workload};
-use causet::sim::{Recording, SECOND, simulate};
 use causet_checkers::history::Value;
 use causet_checkers::{Query, check};
+use causet_lab::{self as lab, Experiment};
 use causet_systems::algorithms;
+use causet_systems::node::{ClientOperation, Draw, Response, Workload};
+use causet_systems::sim::{Recording, SECOND, simulate};
 
 static PROPOSALS: Workload = Workload { id: "proposals", summary: "texts compete for each instance", next: propose };
 static OVERWRITES: Workload = Workload { id: "overwrites", summary: "overwrites and snapshot reads", next: transact };

@@ -2,17 +2,17 @@
 //! systems are never reported as violated.
 
 use crate::kit::{Desk, Random, decoded, encoded};
-use causet::causal::{ExactOrder, Relation};
-use causet::formats::{self, json_text};
-use causet::lab::{self, Experiment, FaultChoice, JudgedBy, files};
-use causet::node::System;
-use causet::node::record::{EventDetail, EventRow};
-use causet::outcome::Answer;
-use causet::sim::{Recording, Run, SECOND, faults, simulate};
-use causet::store::{SpanStore, StoreBuilder};
 use causet_checkers::budget::Stop;
 use causet_checkers::{Query, Shrink, check};
+use causet_formats::{self as formats, json_text};
+use causet_lab::{self as lab, Experiment, FaultChoice, JudgedBy, files};
+use causet_report::outcome::Answer;
 use causet_systems::algorithms;
+use causet_systems::node::System;
+use causet_systems::node::record::{EventDetail, EventRow};
+use causet_systems::sim::{Recording, Run, SECOND, faults, simulate};
+use causet_traces::causal::{ExactOrder, Relation};
+use causet_traces::store::{SpanStore, StoreBuilder};
 use rayon::prelude::*;
 use std::collections::BTreeMap;
 
@@ -27,7 +27,7 @@ fn the_simulator_finds_the_bug_of_a_system_of_ones_own() {
 
 /// A run that is short enough for a debug build.
 fn experiment(system: &'static dyn System, seed: u64) -> Experiment {
-    Experiment { operations: 120, active_ns: 3 * causet::sim::SECOND, ..Experiment::new(system, seed) }
+    Experiment { operations: 120, active_ns: 3 * causet_systems::sim::SECOND, ..Experiment::new(system, seed) }
 }
 
 /// A run that is short enough for the gate.
@@ -51,7 +51,7 @@ fn traces(experiment: &Experiment, run: &Run) -> SpanStore {
 fn only_a_server_that_does_not_wait_for_its_disk_is_seen_to_acknowledge_early() {
     let early = |system: &'static dyn System, seed, bug| {
         let experiment = Experiment { operations: 60, active_ns: 2 * SECOND, ..Experiment::hard(system, seed, bug) };
-        causet::pipeline::early_acknowledgment(system, &traces(&experiment, &record(&experiment)))
+        causet_pipeline::early_acknowledgment(system, &traces(&experiment, &record(&experiment)))
     };
     let seeds = crate::sized(1, 200);
     algorithms::ALL.par_iter().for_each(|system| {
@@ -140,7 +140,7 @@ fn absurd_runs_are_refused() {
     longest.operations = u64::MAX;
     let config = longest.config(Recording::History);
     assert_eq!(config.most_events, u64::MAX);
-    let run = simulate(longest.system, &causet::sim::SimConfig { most_events: 10_000, ..config });
+    let run = simulate(longest.system, &causet_systems::sim::SimConfig { most_events: 10_000, ..config });
     assert!((10_000..10_100).contains(&run.events), "{} events", run.events);
 }
 
@@ -150,7 +150,7 @@ fn clients_that_have_operations_left_are_no_lack_of_liveness() {
     for seed in 1..=3 {
         let config = Experiment { operations: 1 << 40, active_ns: SECOND, ..Experiment::new(raft, seed) }
             .config(Recording::History);
-        let run = simulate(raft, &causet::sim::SimConfig { settle_ns: 2 * SECOND, ..config });
+        let run = simulate(raft, &causet_systems::sim::SimConfig { settle_ns: 2 * SECOND, ..config });
         assert_eq!(run.observed.liveness, Some(Ok(())), "seed {seed}");
     }
 }

@@ -1,7 +1,7 @@
 //! Changes of a handler's calls fail `diff` and the gate after a few requests, and noise does not.
 
 use crate::kit::{self, Desk, MS, Random, Sketch, encoded};
-use causet::store::{Any, NewSpan, StoreBuilder};
+use causet_traces::store::{Any, NewSpan, StoreBuilder};
 use std::fs;
 use std::path::Path;
 
@@ -333,11 +333,11 @@ fn a_damaged_file_is_an_error_with_its_line() {
 
 #[test]
 fn the_counts_of_parts_merge_into_those_of_the_whole() {
-    use causet::calls::Family;
-    use causet::compare::structure::Structure;
+    use causet_analyses::compare::structure::Structure;
+    use causet_traces::calls::Family;
 
     let bytes = fs::read("testdata/bookshop/retry-storm.otlp.zst").unwrap();
-    let all = causet::pipeline::read_bytes("all", &bytes[..], &Default::default()).spans;
+    let all = causet_pipeline::read_bytes("all", &bytes[..], &Default::default()).spans;
     let mut merged = Structure::default();
     for part in 0..3 {
         let part = all.select(&Vec::from_iter(all.iter().map(|span| span.trace() % 3 == part)));

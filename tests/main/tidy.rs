@@ -150,10 +150,10 @@ fn no_test_is_in_a_target_that_is_not_tested() {
 
 #[test]
 fn entries_have_documentation_and_distinct_names() {
-    let formats = causet::formats::ALL.iter().map(|format| format.entry);
-    let detectors = causet::detect::ALL.iter().map(|detector| detector.entry);
-    let reports = causet::report::ALL.iter().map(|renderer| renderer.entry);
-    let faults = causet::sim::faults::known().map(|fault| fault.entry);
+    let formats = causet_formats::ALL.iter().map(|format| format.entry);
+    let detectors = causet_analyses::detect::ALL.iter().map(|detector| detector.entry);
+    let reports = causet_render::ALL.iter().map(|renderer| renderer.entry);
+    let faults = causet_systems::sim::faults::known().map(|fault| fault.entry);
     let registries = [formats.collect::<Vec<_>>(), detectors.collect(), reports.collect(), faults.collect()];
     for entries in &registries {
         for entry in entries {

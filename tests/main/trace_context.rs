@@ -2,9 +2,9 @@
 
 use crate::kit::{decoded_spans, encoded};
 use crate::public_data;
-use causet::causal::CausalGraph;
-use causet::formats::{self, Writes};
-use causet::trace_context::{Flags, KeyRules, MOST_MEMBERS, PASSED_ON, TraceParent, TraceState, read_headers};
+use causet_formats::{self as formats, Writes};
+use causet_traces::causal::CausalGraph;
+use causet_traces::trace_context::{Flags, KeyRules, MOST_MEMBERS, PASSED_ON, TraceParent, TraceState, read_headers};
 use serde_json::Value;
 
 const PARENT: &str = "00-9d3e61c7b02f48a5b7c4e8150fa6d239-5c28f0a1e97b3d64-01";

@@ -2,9 +2,9 @@
 
 use crate::kit::{attribute, decoded, encoded};
 use crate::public_data;
-use causet::causal::{CausalGraph, ExactOrder, Relation, disagreements};
-use causet::formats::{self, Reading, Source, by_id};
-use causet::store::{Any, SpanStore};
+use causet_formats::{self as formats, Reading, Source, by_id};
+use causet_traces::causal::{CausalGraph, ExactOrder, Relation, disagreements};
+use causet_traces::store::{Any, SpanStore};
 use serde_json::Value;
 use std::fs;
 use std::path::Path;
@@ -285,7 +285,7 @@ fn a_log_for_shiviz_has_a_host_for_each_lane_and_the_names_of_its_events() {
     let store = decoded("otlp-json", lines.collect::<String>()).spans.finish();
     let graph = CausalGraph::new(&store);
     let mut written = Vec::new();
-    let order = causet::causal::SpanOrder::new(&graph, &store);
+    let order = causet_traces::causal::SpanOrder::new(&graph, &store);
     let formats::Writes::Order(write) = by_id("shiviz").unwrap().writes else { panic!("it has an order") };
     write(&mut order.rows(), &mut written).unwrap();
     let reading = decoded("shiviz", written);

@@ -1,7 +1,7 @@
 //! A duration means the same wherever it is written: in an option of a system, in a script, and in an expectation.
 
 use crate::kit::{Desk, MS, Sketch, run};
-use causet::lab::Script;
+use causet_lab::Script;
 use serde_json::Value;
 
 fn sweep(values: &str, code: i32) -> Value {
@@ -27,7 +27,8 @@ fn an_option_of_a_system_takes_any_unit() {
 fn a_script_waits_in_any_unit() {
     // Exactly the 100 days that a script may wait.
     let waits = ["99d", "23h", "59min", "59.5s", "+499ms", "1000us"].map(|time| format!("wait {time}\n")).concat();
-    let read = |more: &str| Script::read(&format!("system raft\n{waits}{more}"), causet::algorithms::by_id).err();
+    let read =
+        |more: &str| Script::read(&format!("system raft\n{waits}{more}"), causet_systems::algorithms::by_id).err();
     assert_eq!(read(""), None);
     assert_eq!(read("wait 1ns").as_deref(), Some("line 8: the script waits for more than 100 days"));
 }

@@ -1,9 +1,9 @@
 //! The vector clocks of `order`, `causal-jsonl` and the space-time diagrams agree with a search of the causal graph.
 
 use crate::kit::{CLIENT, Desk, Draws, MS, Random, SERVER, Sketch, decoded, run};
-use causet::causal::{At, CausalGraph, Comparer, Relation, RestsOn};
-use causet::store::SpanStore;
 use causet_traces::causal::TraceDiagrams;
+use causet_traces::causal::{At, CausalGraph, Comparer, Relation, RestsOn};
+use causet_traces::store::SpanStore;
 use serde_json::Value;
 
 /// One trace with many equal timestamps, children outside their parents, and sometimes a missing span.

@@ -3,15 +3,15 @@
 
 use crate::kit::{Desk, sample};
 use crate::sized;
-use causet::node::record::RecordedKind;
-use causet::node::{Mutant, System};
-use causet::sim::{Recording, Run, SECOND};
-use causet::store::SpanStore;
 use causet_checkers::Shrink;
 use causet_lab::{self as lab, Experiment, FaultChoice, JudgedBy, Judgement, files};
-use causet_pipeline::{self as pipeline, AnalyzeOptions, CheckRequest, Context, Data};
+use causet_pipeline::{self as pipeline, AnalyzeOptions, CheckOptions, Context, Data};
 use causet_report::outcome::{Answer, InputAccount, Report};
 use causet_systems::algorithms;
+use causet_systems::node::record::RecordedKind;
+use causet_systems::node::{Mutant, System};
+use causet_systems::sim::{Recording, Run, SECOND};
+use causet_traces::store::SpanStore;
 use rayon::prelude::*;
 
 const SEEDS: u64 = 2000;
@@ -56,11 +56,11 @@ fn verdict_on_history(judgement: &Judgement) -> Option<Answer> {
 
 /// `causet check` without options, but with the simulator's limit.
 fn check(data: &Data) -> Report {
-    let mut request = CheckRequest::default();
+    let mut request = CheckOptions::default();
     request.follows_workload = true;
-    request.options.steps = Some(lab::MOST_STEPS);
-    request.options.shrink = Shrink::Off;
-    request.judge(data, &Context::default())
+    request.steps = Some(lab::MOST_STEPS);
+    request.shrink = Shrink::Off;
+    causet_pipeline::check(data, &request, &Context::default())
 }
 
 fn history_of(experiment: &Experiment, run: &Run) -> Data {
@@ -101,7 +101,7 @@ fn without_last_spans_of_crashed_servers(spans: &SpanStore, run: &Run) -> Option
 }
 
 fn safety_findings(data: &Data) -> Vec<String> {
-    let report = pipeline::verbs::analyze(data, &AnalyzeOptions::default(), &Context::default()).unwrap();
+    let report = pipeline::analyze(data, &AnalyzeOptions::default(), &Context::default()).unwrap();
     let findings = report.analysis.findings.into_iter().filter(|finding| SAFETY_RULES.contains(&&*finding.rule));
     findings.map(|finding| format!("{}: {}", finding.rule, finding.title)).collect()
 }

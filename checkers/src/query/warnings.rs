@@ -10,9 +10,11 @@ use crate::vocabulary::is_unset;
 use CaveatCause::*;
 
 /// Something that a reader of a verdict should know.
-#[doc(hidden)]
+#[derive(Clone, Debug)]
 pub struct Caveat {
+    #[doc(hidden)]
     pub cause: CaveatCause,
+    /// One sentence.
     pub text: String,
 }
 
@@ -57,18 +59,7 @@ impl CaveatCause {
 
 impl Prepared<'_> {
     /// What a reader of the verdict on a property should know, one sentence each.
-    pub fn warnings(&self, property: &str) -> Vec<String> {
-        self.warned(property).into_iter().map(|caveat| caveat.text).collect()
-    }
-
-    /// How results were interpreted for which the model has no rule, one sentence each.
-    pub fn assumptions(&self) -> Vec<String> {
-        self.assumed().into_iter().map(|caveat| caveat.text).collect()
-    }
-
-    /// The [warnings](Self::warnings) with their causes.
-    #[doc(hidden)]
-    pub fn warned(&self, property: &str) -> Vec<Caveat> {
+    pub fn warnings(&self, property: &str) -> Vec<Caveat> {
         let Some(property) = properties::find(property) else { return Vec::new() };
         let history = self.history;
         let mut warnings = Vec::new();
@@ -128,9 +119,8 @@ impl Prepared<'_> {
         matches!(outcome.verdict, Verdict::Violated(_)).then(|| UncheckedOrder.says(text))
     }
 
-    /// The [assumptions](Self::assumptions) with their causes.
-    #[doc(hidden)]
-    pub fn assumed(&self) -> Vec<Caveat> {
+    /// How results were interpreted for which the model has no rule, one sentence each.
+    pub fn assumptions(&self) -> Vec<Caveat> {
         let starts = self.assumed_starts().into_iter().chain(self.expired_starts()).map(|text| UnknownStart.says(text));
         let refused = self.recorded.refused.first().map(|&index| {
             let (example, count) = (words(self.history, index), self.recorded.refused.len());

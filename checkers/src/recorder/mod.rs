@@ -186,7 +186,7 @@ fn judge(history: &History, query: &Query<'_>) -> Result<(), String> {
 
     // Some warnings need a search of their own.
     if log::log_enabled!(log::Level::Warn) {
-        for caveat in Caveat::of_model_name(query.model).into_iter().chain(prepared.warned(query.property)) {
+        for caveat in Caveat::of_model_name(query.model).into_iter().chain(prepared.warnings(query.property)) {
             log::warn!("{subject}: {}", caveat.text);
         }
     }

@@ -90,7 +90,10 @@ fn verdict(model: &str, rows: &[(&str, Value, Option<Value>)]) -> &'static str {
 }
 
 fn warnings(model: &str, rows: &[(&str, Value, Option<Value>)]) -> Vec<String> {
-    prepare(&sequence(rows), &Query { model: Some(model), ..Query::default() }).unwrap().warnings("linearizable")
+    let history = sequence(rows);
+    let query = Query { model: Some(model), ..Query::default() };
+    let prepared = prepare(&history, &query).unwrap();
+    prepared.warnings("linearizable").into_iter().map(|caveat| caveat.text).collect()
 }
 
 #[test]

@@ -1,7 +1,7 @@
 //! A collector in a thread of its own that only stores spans, for verbs that record them while something else runs.
 
 use super::counters::Counters;
-use super::{Addresses, Announce, CollectOptions, Collector, StoreOptions};
+use super::{Addresses, CollectOptions, Publish, StoreOptions};
 use causet_checkers::verdict::CauseKind;
 use causet_pipeline::Context;
 use std::path::Path;
@@ -31,15 +31,16 @@ pub struct Arrivals {
 impl BackgroundCollector {
     /// Returns when the ports are open. The context gets the warnings, and is cancelled in the end.
     pub fn start(addresses: Addresses, store: &Path, context: Context) -> Result<Self, String> {
-        let options = CollectOptions { addresses, store: Some(StoreOptions::new(store)), ..CollectOptions::default() };
+        let store = Some(StoreOptions::new(store));
         // The programs under test have no token, and may be in containers.
-        let collector = Collector { is_judging: false, trusts_network: true, ..Collector::new(options) };
+        let collector =
+            CollectOptions { addresses, store, is_judging: false, trusts_network: true, ..CollectOptions::default() };
         let counters = Arc::new(Counters::default());
         let mut running = Self { addresses, counters: Arc::clone(&counters), context: context.clone(), thread: None };
 
         let (sender, started) = mpsc::channel();
         running.thread = Some(std::thread::spawn(move || {
-            let publish: Announce = Arc::new(|_| {});
+            let publish: Publish = Arc::new(|_| {});
             collector.run_counting(counters, &context, &publish, move |addresses| _ = sender.send(*addresses)).map(drop)
         }));
         match started.recv() {

@@ -24,7 +24,7 @@ mod storage;
 pub mod view;
 
 pub use background::{Arrivals, BackgroundCollector};
-pub use live::Announce;
+pub use live::Publish;
 #[doc(hidden)]
 pub use live::{LiveTraces, Snapshot};
 pub use receive::route::{ClusterConsistency, ClusterOptions, Route};
@@ -57,7 +57,7 @@ use tokio_rustls::TlsAcceptor;
 /// What `causet explain collect` prints.
 pub const DOCUMENTATION: &str = include_str!("documentation.md");
 
-/// How to collect. [`Collector`] has further options.
+/// How to collect.
 #[derive(Clone, Debug)]
 pub struct CollectOptions {
     /// Where to listen. Port 0 is any free port.
@@ -82,6 +82,19 @@ pub struct CollectOptions {
     pub thresholds: Settings,
     /// How late spans may be, after others of the same trace.
     pub delay: Duration,
+    /// Names under which it may be addressed, besides IP addresses, `localhost`, its name among the peers and the names in
+    /// its certificate. `*.example.com` allows all names below one, and `*` every name.
+    pub hosts: Vec<String>,
+    /// Time for a whole request to arrive; after it, the sender is asked to retry.
+    pub upload_timeout: Duration,
+    /// A PEM file with the issuers of the other instances' certificates; `None`: those in its own certificate file.
+    pub peer_issuers: Option<PathBuf>,
+    /// The client certificate and its key for other instances that ask for one; `None`: its own certificate.
+    pub peer_identity: Option<(PathBuf, PathBuf)>,
+    /// Whether it may listen beyond loopback without a token or client certificates.
+    pub trusts_network: bool,
+    /// Whether spans are analyzed and checked while they arrive.
+    pub is_judging: bool,
 }
 
 /// The addresses of the services. Each port for OTLP understands both gRPC and HTTP.
@@ -110,29 +123,14 @@ impl Default for CollectOptions {
             checks: Vec::new(),
             thresholds: Settings::default(),
             delay: Duration::from_secs(10),
+            hosts: Vec::new(),
+            upload_timeout: Duration::from_secs(30),
+            peer_issuers: None,
+            peer_identity: None,
+            trusts_network: false,
+            is_judging: true,
         }
     }
-}
-
-/// A collector with all its options; later releases may add more.
-#[derive(Clone, Debug)]
-#[non_exhaustive]
-pub struct Collector {
-    /// Addresses, store, limits, access and checks.
-    pub options: CollectOptions,
-    /// Names under which it may be addressed, besides IP addresses, `localhost`, its name among the peers and the names in
-    /// its certificate. `*.example.com` allows all names below one, and `*` every name.
-    pub hosts: Vec<String>,
-    /// Time for a whole request to arrive; after it, the sender is asked to retry.
-    pub upload_timeout: Duration,
-    /// A PEM file with the issuers of the other instances' certificates; `None`: those in its own certificate file.
-    pub peer_issuers: Option<PathBuf>,
-    /// The client certificate and its key for other instances that ask for one; `None`: its own certificate.
-    pub peer_identity: Option<(PathBuf, PathBuf)>,
-    /// Whether it may listen beyond loopback without a token or client certificates.
-    pub trusts_network: bool,
-    /// Whether spans are analyzed and checked while they arrive.
-    is_judging: bool,
 }
 
 /// Connections on all ports, and some files.
@@ -144,54 +142,16 @@ const PERIOD: Duration = Duration::from_millis(20);
 /// Protobuf's limit for a message.
 const MAX_REQUEST_BYTES: usize = (1 << 31) - 1;
 
-/// Is called with each violation and finding as soon as it is known.
-pub type Publish = Arc<dyn Fn(&causet_report::compat::Report) + Send + Sync>;
-
-/// Runs a [`Collector`] whose further options have their defaults.
-///
-/// # Errors
-/// When a port or the store can't be opened, or spans that were acknowledged from memory could not be stored.
-pub fn collect(
-    options: &CollectOptions,
-    context: &Context,
-    publish: &Publish,
-    started: impl FnOnce(&Addresses),
-) -> Result<(), String> {
-    Collector::new(options.clone()).run(context, publish, started)
-}
-
-impl Collector {
-    /// The other options have their defaults.
-    pub fn new(options: CollectOptions) -> Self {
-        let upload_timeout = Duration::from_secs(30);
-        Self {
-            options,
-            hosts: Vec::new(),
-            upload_timeout,
-            peer_issuers: None,
-            peer_identity: None,
-            trusts_network: false,
-            is_judging: true,
-        }
-    }
-
+impl CollectOptions {
     /// Collects until the context is stopped. `started` is called with the addresses once the ports are open, and `publish`
     /// with each violation and finding as soon as it is known.
     ///
     /// # Errors
     /// When a port or the store can't be opened, or spans that were acknowledged from memory could not be stored.
-    pub fn run(&self, context: &Context, publish: &Publish, started: impl FnOnce(&Addresses)) -> Result<(), String> {
-        let publish = Arc::clone(publish);
-        let announce: Announce = Arc::new(move |report| publish(&report.clone().into()));
-        self.run_checks(context, &announce, started).map(drop)
-    }
-
-    /// [`Self::run`], which also returns what each of the checks has found.
-    #[doc(hidden)]
-    pub fn run_checks(
+    pub fn run(
         &self,
         context: &Context,
-        publish: &Announce,
+        publish: &Publish,
         started: impl FnOnce(&Addresses),
     ) -> Result<Vec<live::CheckSummary>, String> {
         self.run_counting(Arc::default(), context, publish, started)
@@ -201,7 +161,7 @@ impl Collector {
         &self,
         counters: Arc<Counters>,
         context: &Context,
-        publish: &Announce,
+        publish: &Publish,
         started: impl FnOnce(&Addresses),
     ) -> Result<Vec<live::CheckSummary>, String> {
         self.check_exposure(context)?;
@@ -215,18 +175,18 @@ impl Collector {
             .max_blocking_threads(2 * std::thread::available_parallelism().map_or(2, usize::from))
             .build()
             .map_err(|error| format!("can't start threads: {error}"))?;
-        let tls = self.options.tls.as_ref().map(receive::tls::acceptor).transpose()?;
+        let tls = self.tls.as_ref().map(receive::tls::acceptor).transpose()?;
         let latest = Arc::new(Mutex::new(Snapshot { report: Report::new("collect"), ..Snapshot::default() }));
         let violations = Arc::new(Violations::default());
         let (shown, told, counted) = (Arc::clone(&violations), Arc::clone(publish), Arc::clone(&counters));
-        let publish: Announce = Arc::new(move |report| {
+        let publish: Publish = Arc::new(move |report| {
             counted.count(report);
             shown.keep(report);
             told(report);
         });
         let receiver = Arc::new(self.receiver(counters, context, &publish, &latest)?);
         let page = Arc::new(Page::new(&receiver, latest, violations));
-        let result = runtime.block_on(serve(&self.options.addresses, tls, (&receiver, &page), context, started));
+        let result = runtime.block_on(serve(&self.addresses, tls, (&receiver, &page), context, started));
         // Ends the connections that did not finish in time, and with them their share of the receiver.
         runtime.shutdown_timeout(PERIOD);
         // On a busy computer, threads take longer than that to let go of it. Spans may still be waiting to be written.
@@ -247,43 +207,42 @@ impl Collector {
         &self,
         counters: Arc<Counters>,
         context: &Context,
-        publish: &Announce,
+        publish: &Publish,
         latest: &Arc<Mutex<Snapshot>>,
     ) -> Result<Receiver, String> {
-        let options = &self.options;
         let refusals = Arc::new(Refusals::new(&counters, context));
-        let certificates = options.tls.as_ref().map(|tls| receive::tls::certificates(&tls.certificate)).transpose()?;
-        let own = options.cluster.as_ref().map(|cluster| &cluster.own);
+        let certificates = self.tls.as_ref().map(|tls| receive::tls::certificates(&tls.certificate)).transpose()?;
+        let own = self.cluster.as_ref().map(|cluster| &cluster.own);
         let hosts = Hosts::new(self.hosts.iter().chain(own), certificates.and_then(|all| all.into_iter().next()))?;
         let join = |cluster| {
             let connector =
                 |tls| receive::tls::connector(tls, self.peer_issuers.as_deref(), self.peer_identity.as_ref());
-            let tls = options.tls.as_ref().map(connector).transpose()?;
-            Cluster::new(cluster, options.token.as_deref(), tls.as_ref(), &refusals)
+            let tls = self.tls.as_ref().map(connector).transpose()?;
+            Cluster::new(cluster, self.token.as_deref(), tls.as_ref(), &refusals)
         };
-        let cluster = options.cluster.as_ref().map(join).transpose()?;
+        let cluster = self.cluster.as_ref().map(join).transpose()?;
 
         // Once the store is open, its files are converted and merged.
-        let folder = options.store.as_ref().map(|store| &*store.folder);
-        let tail = folder.filter(|_| !options.checks.is_empty()).and_then(Tail::read).map(Arc::new);
-        let journal = Arc::new(JournalKeeper::open(folder, options.delay, context));
-        let segments = options.store.as_ref().map(|store| Segments::open(store, &counters, context)).transpose()?;
+        let folder = self.store.as_ref().map(|store| &*store.folder);
+        let tail = folder.filter(|_| !self.checks.is_empty()).and_then(Tail::read).map(Arc::new);
+        let journal = Arc::new(JournalKeeper::open(folder, self.delay, context));
+        let segments = self.store.as_ref().map(|store| Segments::open(store, &counters, context)).transpose()?;
         let past = Past { tail, judged_until: journal.begin(), journal: Arc::clone(&journal) };
 
         Ok(Receiver {
             cluster,
             segments,
-            live: Live::start(options, &past, &counters, publish, latest, context),
+            live: Live::start(self, &past, &counters, publish, latest, context),
             journal,
             counters,
-            allowance: Allowance::new(options.memory),
-            largest: options.largest_request.min(MAX_REQUEST_BYTES),
+            allowance: Allowance::new(self.memory),
+            largest: self.largest_request.min(MAX_REQUEST_BYTES),
             upload_timeout: self.upload_timeout,
             hosts: Arc::new(hosts),
             refusals,
             storing: Arc::default(),
-            token: options.token.clone(),
-            origins: options.origins.clone(),
+            token: self.token.clone(),
+            origins: self.origins.clone(),
             context: context.clone(),
             is_judging: self.is_judging,
             has_warned: Default::default(),
@@ -291,7 +250,7 @@ impl Collector {
     }
 
     fn check_exposure(&self, context: &Context) -> Result<(), String> {
-        let CollectOptions { addresses: Addresses { grpc, http, page }, token, tls, cluster, .. } = &self.options;
+        let CollectOptions { addresses: Addresses { grpc, http, page }, token, tls, cluster, .. } = self;
         let is_restricted = token.is_some() || tls.as_ref().is_some_and(|tls| tls.clients.is_some());
         let public = [grpc, http, page].into_iter().filter(|address| !address.ip().is_loopback());
         let public: Vec<String> = public.map(ToString::to_string).collect();

@@ -7,7 +7,6 @@
 
 use crate::outcome::{AnomalyIds, Difference, Excuse, ExcuseKind, InputError, Issue, Report, Warning, distinct};
 use causet_checkers::explain::AnomalyName;
-use causet_report::compat;
 use serde::{Deserialize, Serialize};
 use std::collections::BTreeSet;
 
@@ -84,13 +83,7 @@ impl KnownIssues {
     }
 
     /// Excuses known problems in a report. Returns the entries that match nothing in it.
-    pub fn excuse(&self, report: &mut compat::Report) -> Vec<Issue> {
-        compat::edit(report, |report| self.excuse_in(report))
-    }
-
-    /// [`Self::excuse`] for the inner form of a report.
-    #[doc(hidden)]
-    pub fn excuse_in(&self, report: &mut Report) -> Vec<Issue> {
+    pub fn excuse(&self, report: &mut Report) -> Vec<Issue> {
         let now = self.entries_for(report);
         let difference = Difference::between(&self.entries, &now);
         let worse: BTreeSet<&str> = difference.worse().map(problem_of).collect();

@@ -20,7 +20,7 @@ use crate::conditions::{absent_attributes, concerns_outcome, concerns_relatives,
 use crate::outcome::{Answer, Completeness, SpanRef};
 use crate::store::SpanStore;
 use crate::units::counted;
-use causet_report::compat::{Convert, detail_with_timeline};
+use causet_report::outcome::detail_with_timeline;
 use causet_traces::causal::lags::OffsetEvidence;
 
 pub use crate::conditions::syntax::SyntaxError;
@@ -144,9 +144,8 @@ fn check(node: &Node) -> Result<(), SyntaxError> {
 /// Judges an expectation.
 pub fn judge(expectation: &Expression, subject: &Subject<'_>) -> Result<Judged, SyntaxError> {
     let is_sample = Sampling::new(subject.store).is_sample(subject.store);
-    let findings: Vec<_> = subject.findings.to_vec().convert();
     let results = Results {
-        findings: &findings,
+        findings: subject.findings,
         violations: subject.violations,
         completeness: if is_sample { Completeness::Sampled } else { Completeness::Whole },
         stand_in: &|_| "…".to_owned(),

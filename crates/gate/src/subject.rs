@@ -6,7 +6,7 @@ use crate::conditions::syntax::{Node, NodeKind, SyntaxError};
 use crate::conditions::{Condition, Name, Names, condition};
 use crate::outcome::{Answer, SpanRef};
 use crate::store::{SpanStore, StoredSpan};
-use causet_report::compat::Finding;
+use causet_report::outcome::Finding;
 use causet_traces::causal::lags::ClockCorrections;
 use std::ops::Deref;
 

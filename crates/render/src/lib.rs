@@ -54,7 +54,7 @@ pub use {
 
 use crate::outcome::Report;
 use crate::registry::Entry;
-use causet_report::{compat, outcome, registry, stacks, statistics, units};
+use causet_report::{outcome, registry, stacks, statistics, units};
 
 /// All renderers.
 pub static ALL: &[Renderer] = &[
@@ -78,7 +78,7 @@ pub struct Renderer {
     /// How its text can express a character that must not be there as itself.
     pub syntax: Syntax,
     /// The summary for a CI step in Markdown, if the CI system shows it separately.
-    pub summary: Option<fn(&compat::Report) -> String>,
+    pub summary: Option<fn(&Report) -> String>,
 }
 
 impl Renderer {
@@ -87,18 +87,7 @@ impl Renderer {
     }
 
     /// Renders the whole report. The text ends with a line feed.
-    pub fn render(&self, report: &compat::Report, look: &Look) -> String {
-        self.text(&report.clone().into(), look)
-    }
-
-    /// The same for a report with remarks.
-    pub fn render_full(&self, report: &compat::FullReport, look: &Look) -> String {
-        self.text(&report.clone().into(), look)
-    }
-
-    /// [`Renderer::render`] for the inner form of a report.
-    #[doc(hidden)]
-    pub fn text(&self, report: &Report, look: &Look) -> String {
+    pub fn render(&self, report: &Report, look: &Look) -> String {
         (self.render)(report, look)
     }
 

@@ -48,7 +48,6 @@ macro_rules! words {
     };
 }
 
-pub mod compat;
 pub mod outcome;
 pub mod registry;
 #[doc(hidden)]

@@ -3,9 +3,9 @@
 use crate::cli::args::{self, Global, severity};
 use crate::cli::ids::Ids;
 use crate::cli::{limits, misplaced, rows};
-use crate::formats::KeyMode;
-pub(super) use crate::pipeline::quoted;
-use crate::pipeline::{self, AnalyzeOptions, Context, Moment};
+use causet_formats::KeyMode;
+pub(super) use causet_pipeline::quoted;
+use causet_pipeline::{self as pipeline, AnalyzeOptions, Context, Moment};
 use causet_report::outcome::{Report, Severity};
 
 #[derive(Clone, Debug, clap::Args)]
@@ -103,7 +103,7 @@ fn next(args: &Arguments, report: &Report) -> Vec<String> {
         return Vec::new();
     };
     // These commands would read another window of a backend.
-    let has_backend = inputs.iter().any(|input| crate::formats::input::is_backend(input));
+    let has_backend = inputs.iter().any(|input| causet_formats::input::is_backend(input));
     let window = report
         .filtered
         .iter()

@@ -1,17 +1,19 @@
 //! `causet baseline`: manages the known violations and findings, so that only new ones fail the gate.
 
-use crate::calls::Family;
 use crate::cli::args::{Configuration, Fields, Global, Reporting};
 use crate::cli::notes::note_formatted;
 use crate::cli::output::{complain, print};
 use crate::cli::{exit, limits};
-use crate::compare::structure::{Conflicts, HandlerRun, MergedFile, StructureFile, StructureSnapshot, TestRuns};
-use crate::pipeline::plan::Plan;
-use crate::pipeline::{Inputs, OutputFile, kept, quoted};
-use crate::report::{self, Look};
-use crate::store::SpanStore;
-use crate::units::counted;
+use causet_analyses::compare::structure::{
+    Conflicts, HandlerRun, MergedFile, StructureFile, StructureSnapshot, TestRuns,
+};
+use causet_pipeline::plan::Plan;
+use causet_pipeline::{Inputs, OutputFile, kept, quoted};
+use causet_render::{self as report, Look};
 use causet_report::outcome::InputError;
+use causet_report::units::counted;
+use causet_traces::calls::Family;
+use causet_traces::store::SpanStore;
 use clap::Subcommand;
 
 #[derive(Clone, Debug, Subcommand)]
@@ -102,13 +104,13 @@ pub(in crate::cli) fn run(what: &What, global: &Global) -> Result<u8, String> {
     }
     let inputs = Inputs::new(&common.inputs);
     let report = limits::within(global, emergency, |context| {
-        let mut report = plan.run(&inputs, context);
+        let mut report = causet_pipeline::gate(&plan, &inputs, context);
         context.privacy().conceal(&mut report);
         report
     });
     if !report.is_conclusive() {
         report.errors.iter().for_each(|error| complain(&error.to_string()));
-        let text = report::by_id("text").map(|text| text.text(&report, &Look::default()));
+        let text = report::by_id("text").map(|text| text.render(&report, &Look::default()));
         note_formatted(&text.unwrap_or_default());
         complain("the baseline is unchanged, because not everything could be checked");
         let code = exit::code(&report, &Reporting::default());

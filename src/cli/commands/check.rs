@@ -4,14 +4,14 @@ use crate::cli::args::{self, Global};
 use crate::cli::ids::Ids;
 use crate::cli::limits;
 use crate::cli::model::ModelArguments;
-use crate::pipeline::{
-    self, CheckOptions, CheckRequest, Context, Filter, Inputs, Moment, OperationOrder, WitnessFile, clocks_within,
-};
-use crate::units::ClockDifference;
 use causet_checkers::{Clocks, Shrink};
 use causet_gate::config::{KeyOption, Loaded};
 use causet_gate::rules;
+use causet_pipeline::{
+    self as pipeline, CheckOptions, Context, Filter, Inputs, Moment, OperationOrder, WitnessFile, clocks_within,
+};
 use causet_report::outcome::{Answer, InputError, Report};
+use causet_report::units::ClockDifference;
 use clap::ValueEnum;
 use std::path::{Path, PathBuf};
 use std::sync::Arc;
@@ -106,11 +106,11 @@ fn check(command: &str, args: &Arguments, global: &Global) -> Result<u8, String>
             Err(errors) => return Ok(Report { errors, ..Report::new(command) }),
         };
         let request =
-            filled!(CheckRequest { always_explains: command == "why", witness: args.witness_file()?, ..request });
+            filled!(CheckOptions { always_explains: command == "why", witness: args.witness_file()?, ..request });
         // Standard input can't be read again when a violation is to be explained.
         let mut report = match request.always_explains && inputs.paths.iter().any(|path| path == "-") {
-            true => request.judge(&pipeline::read(&inputs, &context), &context),
-            false => request.judge_each(&inputs, &context, |part| known.keep(part.clone())),
+            true => pipeline::check(&pipeline::read(&inputs, &context), &request, &context),
+            false => causet_pipeline::check_each(&inputs, &request, &context, |part| known.keep(part.clone())),
         };
         command.clone_into(&mut report.command);
         if let Some(witness) = &request.witness {
@@ -129,7 +129,7 @@ fn check(command: &str, args: &Arguments, global: &Global) -> Result<u8, String>
 }
 
 /// What to read, what to check and how to read it; or the errors in the configuration.
-pub(super) type Request = Result<(Inputs, CheckRequest, Context), Vec<InputError>>;
+pub(super) type Request = Result<(Inputs, CheckOptions, Context), Vec<InputError>>;
 
 impl Arguments {
     fn witness_file(&self) -> Result<Option<Arc<WitnessFile>>, String> {
@@ -188,7 +188,7 @@ impl Arguments {
         };
         let follows_workload = self.property.is_empty() && self.at_least.is_none() && self.witness.is_none();
         let request = self.model.apply(
-            filled!(CheckRequest { follows_workload, since: period.since, until: period.until, ..options.into() }),
+            filled!(CheckOptions { follows_workload, since: period.since, until: period.until, ..options }),
             &self.reporting,
         )?;
         if self.model.model_command.as_deref() == Some("-") && inputs.paths.iter().any(|path| path == "-") {

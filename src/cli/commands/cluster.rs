@@ -6,10 +6,10 @@ use super::{Cli, Command, analyze, check};
 use crate::cli::args::{Configuration, Global};
 use crate::cli::engine::{DRIVER, EngineProcess, read_message, write_message};
 use crate::cli::{exit, limits, rows};
-use crate::external::ModelProgram;
-use crate::formats::KeyMode;
-use crate::pipeline::Inputs;
-use crate::pipeline::cluster::{self, Division, Output, Task, Worker};
+use causet_formats::KeyMode;
+use causet_pipeline::Inputs;
+use causet_pipeline::cluster::{self, Division, Output, Task, Worker};
+use causet_platform::external::ModelProgram;
 use causet_report::outcome::Report;
 use clap::Parser;
 use serde::{Deserialize, Serialize};
@@ -46,7 +46,9 @@ enum Verb {
 }
 
 fn split_size(text: &str) -> Result<u64, String> {
-    Some(crate::units::size(text)?).filter(|bytes| *bytes >= 1024).ok_or_else(|| "expected at least 1KiB".to_owned())
+    Some(causet_report::units::size(text)?)
+        .filter(|bytes| *bytes >= 1024)
+        .ok_or_else(|| "expected at least 1KiB".to_owned())
 }
 
 /// What a worker needs to be like the driver.
@@ -61,7 +63,7 @@ struct Header {
 impl Header {
     fn of(configuration: &Configuration) -> io::Result<Vec<u8>> {
         let folder = std::env::current_dir()?;
-        let found = || crate::config::find(&folder).filter(|_| !configuration.no_config);
+        let found = || causet_gate::config::find(&folder).filter(|_| !configuration.no_config);
         let config = configuration.config.clone().or_else(found).map(|path| folder.join(path));
         let args = std::env::args_os().map(|arg| arg.to_string_lossy().into_owned()).collect();
         Ok(serde_json::to_vec(&Self { version: env!("CARGO_PKG_VERSION").to_owned(), args, folder, config })?)

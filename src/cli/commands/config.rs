@@ -3,8 +3,8 @@
 use crate::cli::args::Configuration;
 use crate::cli::exit;
 use crate::cli::output::{complain, print};
-use crate::pipeline::plan::{Plan, with_defaults};
 use causet_gate::config::{Analyze, Check, Config};
+use causet_pipeline::plan::{Plan, with_defaults};
 use clap::Subcommand;
 
 #[derive(Clone, Debug, Subcommand)]

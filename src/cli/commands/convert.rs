@@ -6,12 +6,12 @@ use crate::cli::ids::Ids;
 use crate::cli::notes::note;
 use crate::cli::output::{complain, outputs};
 use crate::cli::{exit, limits};
-use crate::config::KeyOption;
-use crate::extract::Rule;
-use crate::formats::input::{self, InputPlace};
-use crate::formats::{Format, Writes};
-use crate::pipeline::{self, Context, ConvertedFile, Data, Filter, Inputs};
+use causet_formats::input::{self, InputPlace};
+use causet_formats::{Format, Writes};
+use causet_gate::config::KeyOption;
+use causet_pipeline::{self as pipeline, Context, ConvertedFile, Data, Filter, Inputs};
 use causet_report::outcome::{Skip, UnreadField, UnreadKind};
+use causet_traces::extract::Rule;
 use std::io::{self, Write};
 use std::path::PathBuf;
 
@@ -169,7 +169,7 @@ fn tell(data: &Data) {
     let lost = || data.unread_fields.iter().filter(|field| field.kind != UnreadKind::Guessed);
     if lost().next().is_some() {
         let mut line = format!("warning: not understood, and not converted: {}", UnreadField::names(lost()));
-        crate::report::tame(&mut line);
+        causet_render::tame(&mut line);
         note(&line);
     }
     for input in data.inputs.iter().filter(|input| !input.skipped.is_empty()) {

@@ -5,10 +5,10 @@
 use crate::cli::args::{Global, Reporting};
 use crate::cli::output::{complain, print};
 use crate::cli::{exit, limits};
-use crate::pipeline::verbs::{DemoError, RaftStory};
-use crate::pipeline::{self, AnalyzeOptions, Context};
-use crate::report::{self, Look};
 use anstream::adapter::strip_str;
+use causet_pipeline::{self as pipeline, AnalyzeOptions, Context};
+use causet_pipeline::{DemoError, RaftStory};
+use causet_render::{self as report, Look};
 use causet_report::outcome::Report;
 
 const DEPOSITS: &[u8] = include_bytes!("../../../testdata/demo/deposits.otlp.zst");
@@ -41,7 +41,7 @@ pub(in crate::cli) fn run(global: &Global) -> u8 {
 }
 
 fn steps(context: &Context) -> Result<Vec<Step>, DemoError> {
-    let mut steps = raft(&pipeline::verbs::raft_story(context)?)?;
+    let mut steps = raft(&pipeline::raft_story(context)?)?;
     steps.push(slow_service(context)?);
     steps.push(race_condition(context)?);
     Ok(steps)
@@ -99,8 +99,7 @@ fn raft(story: &RaftStory) -> Result<Vec<Step>, String> {
 
 fn slow_service(context: &Context) -> Result<Step, String> {
     let rides = pipeline::read_bytes("rides.jsonl.zst", RIDES, context);
-    let report =
-        pipeline::verbs::analyze(&rides, &AnalyzeOptions { search: true, ..AnalyzeOptions::default() }, context)?;
+    let report = pipeline::analyze(&rides, &AnalyzeOptions { search: true, ..AnalyzeOptions::default() }, context)?;
     Ok(Step {
         title: "Find the root cause of a slow service (this sample and the next are in the repository)".to_owned(),
         command: "causet analyze testdata/rides/locked-table.jsonl.zst".to_owned(),
@@ -121,7 +120,7 @@ fn race_condition(context: &Context) -> Result<Step, String> {
 
 /// The lines of the text report, with their colors.
 fn lines(report: &Report) -> Result<Vec<String>, String> {
-    let text = report::by_id("text").ok_or("there is no text report")?.text(report, &Look::default());
+    let text = report::by_id("text").ok_or("there is no text report")?.render(report, &Look::default());
     Ok(text.lines().map(str::to_owned).collect())
 }
 

@@ -2,9 +2,9 @@
 
 use crate::cli::args::{self, Global, severity};
 use crate::cli::limits;
-use crate::formats::KeyMode;
-use crate::pipeline::{self, DiffOptions, Division, Inputs, Moment};
-use crate::query::SpanField;
+use causet_formats::KeyMode;
+use causet_formats::query::SpanField;
+use causet_pipeline::{self as pipeline, DiffOptions, Division, Inputs, Moment};
 use causet_report::outcome::Severity;
 
 const INPUTS: &str = "BASE, the traces to compare with, and HEAD, those that may have changed; or the inputs that \

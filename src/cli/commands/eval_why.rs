@@ -11,14 +11,14 @@
 
 use crate::cli::exit;
 use crate::cli::output::print;
-use crate::lab::diagnosis::{self, DiagnosedRun, Marks, TrueAnswers};
-use crate::lab::{Experiment, breaches, files};
-use crate::node::{Mutant, System};
-use crate::pipeline::{self, Context, Done};
-use crate::report::{self, Look};
 use causet_harness::runner::OutFolder;
+use causet_lab::diagnosis::{self, DiagnosedRun, Marks, TrueAnswers};
+use causet_lab::{Experiment, breaches, files};
+use causet_pipeline::{self as pipeline, Context, Done};
+use causet_render::{self as report, Look};
 use causet_report::outcome::{Confidence, Mechanism, Why};
 use causet_systems::algorithms;
+use causet_systems::node::{Mutant, System};
 use rayon::prelude::*;
 use std::fs;
 use std::path::{Path, PathBuf};

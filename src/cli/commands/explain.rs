@@ -5,8 +5,8 @@ use crate::cli::definitions::{self, Definition};
 use crate::cli::ids::Ids;
 use crate::cli::output::print;
 use crate::cli::registries::{self, Page};
-use crate::registry::no_such;
 use causet_render::OWN_RULES;
+use causet_report::registry::no_such;
 use clap::CommandFactory;
 
 #[derive(Clone, Debug, clap::Args)]
@@ -19,9 +19,9 @@ pub(in crate::cli) struct Arguments {
 
 pub(in crate::cli) fn run(args: &Arguments) -> Result<u8, String> {
     match &*args.id {
-        "gate" => return Ok(print(crate::gate::DOCUMENTATION)),
+        "gate" => return Ok(print(causet_gate::DOCUMENTATION)),
         #[cfg(feature = "collect")]
-        "collect" => return Ok(print(crate::collect::DOCUMENTATION)),
+        "collect" => return Ok(print(causet_collect::DOCUMENTATION)),
 
         _ => {}
     }
@@ -70,7 +70,7 @@ fn own_rule(id: &str) -> Option<String> {
 /// What an invariant means in each system that has it.
 fn invariant(id: &str) -> Option<String> {
     let mut meanings = String::new();
-    for system in crate::algorithms::ALL.iter().map(|system| system.about()) {
+    for system in causet_systems::algorithms::ALL.iter().map(|system| system.about()) {
         for (_, meaning) in system.invariants.iter().filter(|(name, _)| *name == id) {
             put!(meanings, "- in `{}`: {meaning}", system.entry.id);
         }

@@ -2,8 +2,8 @@
 
 use crate::cli::args::{self, Configuration, Global};
 use crate::cli::limits;
-use crate::pipeline::plan::Plan;
-use crate::pipeline::{Inputs, kept};
+use causet_pipeline::plan::Plan;
+use causet_pipeline::{Inputs, kept};
 use causet_report::outcome::{Expectation, InputError, Report, Severity};
 
 #[derive(Clone, Debug, clap::Args)]
@@ -73,7 +73,7 @@ pub(in crate::cli) fn run(args: &Arguments, global: &Global) -> Result<u8, Strin
         };
         let inputs = args.apply(&mut plan)?;
         let paths = if args.inputs.is_empty() { plan.inputs() } else { args.inputs.clone() };
-        Ok(plan.run(&inputs, &args.window.searching(context.clone(), &paths)?))
+        Ok(causet_pipeline::gate(&plan, &inputs, &args.window.searching(context.clone(), &paths)?))
     })
 }
 

@@ -30,8 +30,8 @@ pub(in crate::cli) fn run(what: &What) -> u8 {
         What::Completions { shell } => {
             clap_complete::generate(*shell, &mut Cli::command(), "causet", &mut bytes);
         }
-        What::ConfigSchema => bytes.extend_from_slice(crate::config::SCHEMA.as_bytes()),
-        What::Schema => bytes.extend_from_slice(crate::report::schema().as_bytes()),
+        What::ConfigSchema => bytes.extend_from_slice(causet_gate::config::SCHEMA.as_bytes()),
+        What::Schema => bytes.extend_from_slice(causet_render::schema().as_bytes()),
     }
     print(&String::from_utf8_lossy(&bytes))
 }

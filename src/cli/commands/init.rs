@@ -1,12 +1,12 @@
 //! `causet init`: a commented causet.toml.
 
 use crate::cli::output::print;
-use crate::formats::input::IgnoreRules;
-use crate::formats::proposed_mapping;
-use crate::pipeline::plan::Plan;
-use crate::pipeline::presence::OperationsInTraces;
-use crate::pipeline::{kept, presence};
+use causet_formats::input::IgnoreRules;
+use causet_formats::proposed_mapping;
 use causet_gate::config::{self, FILE_NAME, TEMPLATE};
+use causet_pipeline::plan::Plan;
+use causet_pipeline::presence::OperationsInTraces;
+use causet_pipeline::{kept, presence};
 use causet_report::outcome::{Gate, InputError};
 use std::io::{ErrorKind, Write};
 use std::path::Path;
@@ -41,7 +41,7 @@ pub(in crate::cli) struct Arguments {
 }
 
 pub(in crate::cli) fn run(args: &Arguments) -> Result<u8, String> {
-    if args.from.as_deref().is_some_and(crate::formats::input::is_backend) {
+    if args.from.as_deref().is_some_and(causet_formats::input::is_backend) {
         return Err("a backend needs no mapping; name it with --traces".to_owned());
     }
     let propose = |path: &String| proposed_mapping(Path::new(path)).map_err(|message| format!("{path}: {message}"));
@@ -76,7 +76,7 @@ struct Layout<'a> {
 
 /// The check for the operations that the traces have already. A backend is not contacted.
 fn check_of(traces: &str) -> String {
-    if traces == "-" || crate::formats::input::is_backend(traces) {
+    if traces == "-" || causet_formats::input::is_backend(traces) {
         return String::new();
     }
 

@@ -2,7 +2,7 @@
 
 use crate::cli::output::print;
 use crate::cli::registries;
-use crate::report::SCHEMA_VERSION;
+use causet_render::SCHEMA_VERSION;
 use clap::ValueEnum;
 use clap::builder::PossibleValuesParser;
 use serde_json::json;

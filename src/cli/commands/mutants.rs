@@ -4,10 +4,10 @@ use super::simulate::system;
 use crate::cli::args::{Global, Reporting};
 use crate::cli::ids::Ids;
 use crate::cli::limits;
-use crate::node::{Mutant, System};
-use crate::pipeline;
-use crate::registry::no_such;
+use causet_pipeline as pipeline;
+use causet_report::registry::no_such;
 use causet_systems::algorithms;
+use causet_systems::node::{Mutant, System};
 
 #[derive(Clone, Debug, clap::Args)]
 #[command(after_help = "Examples:
@@ -30,7 +30,7 @@ pub(in crate::cli) struct Arguments {
 
 pub(in crate::cli) fn run(args: &Arguments, global: &Global) -> Result<u8, String> {
     limits::report("mutants", &args.reporting, global, |context, _| {
-        Ok(pipeline::verbs::kill_mutants(&chosen(args)?, args.seeds, context))
+        Ok(pipeline::kill_mutants(&chosen(args)?, args.seeds, context))
     })
 }
 

@@ -2,8 +2,8 @@
 
 use crate::cli::args::{self, Global};
 use crate::cli::{limits, rows};
-use crate::formats::KeyMode;
-use crate::pipeline::{self, OrderQuestion, SpanName};
+use causet_formats::KeyMode;
+use causet_pipeline::{self as pipeline, OrderQuestion, SpanName};
 
 #[derive(Clone, Debug, clap::Args)]
 #[command(
@@ -52,8 +52,8 @@ pub(in crate::cli) fn run(args: &Arguments, global: &Global) -> Result<u8, Strin
     limits::report("order", &args.reporting, global, |context, known| {
         let context = &args.window.searching(args.configuration.reading(context)?, &args.inputs.inputs)?;
         let data = pipeline::read(&args.inputs.inputs(KeyMode::Auto)?, context);
-        known.keep(data.new_report("order"));
-        let mut report = pipeline::verbs::order(&data, &question, context)?;
+        known.keep(data.report("order"));
+        let mut report = pipeline::order(&data, &question, context)?;
         rows::limit(&mut report, args.reporting.limit, &data.spans);
         Ok(report)
     })

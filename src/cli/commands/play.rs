@@ -3,13 +3,13 @@
 use crate::cli::args::{Global, Reporting};
 use crate::cli::ids::Ids;
 use crate::cli::{limits, output, registries};
-use crate::lab::{Experiment, Script, files};
-use crate::node::Mutant;
-use crate::pipeline::{self, SimulateOptions};
-use crate::registry::no_such;
 use causet_formats::edited::read_text;
+use causet_lab::{Experiment, Script, files};
+use causet_pipeline::{self as pipeline, SimulateOptions};
 use causet_report::outcome::{LabReport, Report};
+use causet_report::registry::no_such;
 use causet_systems::algorithms;
+use causet_systems::node::Mutant;
 use std::io::{self, BufRead};
 use std::path::Path;
 
@@ -40,14 +40,10 @@ pub(in crate::cli) fn run(args: &Arguments, global: &Global) -> Result<u8, Strin
         if files::is_run_file(&text) {
             let experiment = files::read_run_file(&text, algorithms::by_id).map_err(located)?;
             let mutant = experiment.mutant.filter(|_| !args.correct);
-            return Ok(pipeline::verbs::simulate(
-                &Experiment { mutant, ..experiment },
-                &SimulateOptions::default(),
-                context,
-            ));
+            return Ok(pipeline::simulate(&Experiment { mutant, ..experiment }, &SimulateOptions::default(), context));
         }
         let script = Script::read(&text, algorithms::by_id).map_err(located)?;
-        let mut report = pipeline::verbs::play_script(&script, !args.correct);
+        let mut report = pipeline::play_script(&script, !args.correct);
         if args.step {
             step_through(&mut report);
         }

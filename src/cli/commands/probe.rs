@@ -3,7 +3,7 @@
 use super::trial::TrialArguments;
 use crate::cli::args::Global;
 use crate::cli::limits;
-use crate::pipeline::Context;
+use causet_pipeline::Context;
 use causet_report::outcome::Report;
 
 #[derive(Clone, clap::Args)]
@@ -45,9 +45,9 @@ pub(in crate::cli) fn run(args: &Arguments, global: &Global) -> Result<u8, Strin
 
 #[cfg(feature = "probe")]
 fn probe(args: &Arguments, context: &Context) -> Result<Report, String> {
-    use crate::harness::{ClusterUnderTest, HISTORY_FILE};
-    use crate::pipeline::ClusterTest;
-    use crate::probe::{DatabaseUrl, IsolationSetting, ProbedDatabase};
+    use causet_harness::probe::{DatabaseUrl, IsolationSetting, ProbedDatabase};
+    use causet_harness::runner::{ClusterUnderTest, HISTORY_FILE};
+    use causet_pipeline::ClusterTest;
     use causet_report::outcome::RemarkKind;
 
     const RATE: u32 = 1000;

@@ -2,9 +2,9 @@
 
 use crate::cli::args::{self, Global};
 use crate::cli::{limits, misplaced};
-use crate::formats::KeyMode;
-use crate::pipeline::{self, Filter, QueryOptions, Scale, TraceOrder, TracePrefix};
-use crate::query::{GroupOrder, split_fields};
+use causet_formats::KeyMode;
+use causet_formats::query::{GroupOrder, split_fields};
+use causet_pipeline::{self as pipeline, Filter, QueryOptions, Scale, TraceOrder, TracePrefix};
 
 /// Unlike groups, traces grow with the input, so every report has a limit unless `--limit 0` lifts it.
 const LISTED_TRACES: usize = 20;

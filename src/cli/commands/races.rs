@@ -2,11 +2,11 @@
 
 use crate::cli::args::{self, Global};
 use crate::cli::limits;
-use crate::formats::KeyMode;
-use crate::pipeline::plan::Plan;
-use crate::pipeline::{self, RaceOptions};
-use crate::units;
+use causet_formats::KeyMode;
+use causet_pipeline::plan::Plan;
+use causet_pipeline::{self as pipeline, RaceOptions};
 use causet_report::outcome::{InputError, Report};
+use causet_report::units;
 use std::path::PathBuf;
 use std::time::Duration;
 
@@ -61,7 +61,7 @@ pub(in crate::cli) fn run(args: &Arguments, global: &Global) -> Result<u8, Strin
         }
         let context = &args.window.searching(args.configuration.reading(context)?, &inputs.paths)?;
 
-        let mut report = pipeline::verbs::races(&inputs, &options, context);
+        let mut report = pipeline::races(&inputs, &options, context);
         if let Some(plan) = &plan {
             plan.excuse(&mut report, context);
         }

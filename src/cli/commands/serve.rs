@@ -3,12 +3,12 @@
 use crate::cli::args::Global;
 use crate::cli::ids::Ids;
 use crate::cli::{limits, notes, output};
-use crate::lab::files::mutant_of;
-use crate::node::{System, SystemInfo};
-use crate::registry::no_such;
-use crate::runtime::{self, ServeOptions, ServerNews, ShellProgram, SpanTarget, Storage};
-use crate::units::duration;
+use causet_lab::files::mutant_of;
+use causet_report::registry::no_such;
+use causet_report::units::duration;
 use causet_systems::algorithms;
+use causet_systems::node::{System, SystemInfo};
+use causet_systems::runtime::{self, ServeOptions, ServerNews, ShellProgram, SpanTarget, Storage};
 use causet_systems::runtime::{OtlpProtocol, OtlpVariables};
 use std::path::PathBuf;
 use std::sync::Arc;

@@ -3,18 +3,18 @@
 use crate::cli::args::{Global, Reporting};
 use crate::cli::ids::Ids;
 use crate::cli::limits;
-use crate::lab::{self, Experiment, Exploration, files};
-use crate::node::{Cluster, System};
-use crate::pipeline::{self, Context, SimulateOptions, quoted};
-use crate::registry::no_such;
-use crate::sim::faults;
-use crate::units::duration;
 use causet_formats::edited::read_text;
 use causet_harness::maelstrom::SimulatedProgram;
 use causet_lab::FaultList;
+use causet_lab::{self as lab, Experiment, Exploration, files};
+use causet_pipeline::{self as pipeline, Context, SimulateOptions, quoted};
 use causet_pipeline::{ProgramOptions, ProgramSimulation, RequiredFaults, require_faults};
 use causet_report::outcome::{LabReport, Report};
+use causet_report::registry::no_such;
+use causet_report::units::duration;
 use causet_systems::algorithms;
+use causet_systems::node::{Cluster, System};
+use causet_systems::sim::faults;
 use std::ops::RangeInclusive;
 use std::path::{Path, PathBuf};
 use std::time::Duration;
@@ -125,7 +125,7 @@ pub(in crate::cli) fn run(args: &Arguments, global: &Global) -> Result<u8, Strin
             (experiment.faults, experiment.aims) = lab::fault_choice(text, experiment.system, args.beyond)?;
         }
         if let Some(steps) = args.exhaustive {
-            return Ok(pipeline::verbs::simulate_exhaustively(&small(&experiment, steps, args)?, &out(id), context));
+            return Ok(pipeline::simulate_exhaustively(&small(&experiment, steps, args)?, &out(id), context));
         }
         if let Some(text) = &args.sweep {
             return sweep(&experiment, text, args, context);
@@ -150,8 +150,8 @@ pub(in crate::cli) fn run(args: &Arguments, global: &Global) -> Result<u8, Strin
             }
         } else {
             let mut report = match args.seeds.clone() {
-                None => pipeline::verbs::simulate(&first, &options, context),
-                Some(seeds) => pipeline::verbs::simulate_seeds(of, seeds, &options, context),
+                None => pipeline::simulate(&first, &options, context),
+                Some(seeds) => pipeline::simulate_seeds(of, seeds, &options, context),
             };
             require_faults(&mut report, &first, &required_faults);
             report
@@ -208,7 +208,7 @@ fn sweep(experiment: &Experiment, text: &str, args: &Arguments, context: &Contex
         usual.filter_map(faults::by_id).map(|fault| (fault, fault.knob.default)).collect()
     };
     let seeds = args.seeds.clone().unwrap_or(1..=10);
-    Ok(pipeline::verbs::sweep(experiment, (option, &values), &faults, &seeds, context))
+    Ok(pipeline::sweep(experiment, (option, &values), &faults, &seeds, context))
 }
 
 /// Suggested commands for the files of a run.

@@ -4,11 +4,11 @@ use crate::cli::args::{Reporting, words};
 use crate::cli::ids::Ids;
 use crate::cli::limits;
 use crate::cli::model::ModelArguments;
-use crate::harness::workloads::StandardWorkload;
-use crate::harness::{ClusterUnderTest, Conducted, OperationSource, TrialPlan};
-use crate::pipeline::{CheckOptions, ClusterTest, Context, Guarantee};
-use crate::units::duration;
+use causet_harness::runner::workloads::StandardWorkload;
+use causet_harness::runner::{ClusterUnderTest, Conducted, OperationSource, TrialPlan};
+use causet_pipeline::{CheckOptions, ClusterTest, Context, Guarantee};
 use causet_report::outcome::{Answer, Report};
+use causet_report::units::duration;
 use std::path::{Path, PathBuf};
 use std::time::Duration;
 
@@ -147,7 +147,7 @@ impl TrialArguments {
     #[cfg(target_os = "linux")]
     pub(super) fn test_of(
         &self,
-        workload: &crate::namespaced::ChosenWorkload,
+        workload: &causet_harness::namespaced::ChosenWorkload,
         trial: TrialPlan,
     ) -> Result<ClusterTest, String> {
         let mut options = CheckOptions::default();

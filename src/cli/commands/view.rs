@@ -4,9 +4,9 @@ use crate::cli::args::{self, Global};
 use crate::cli::notes::note;
 use crate::cli::serving::{self, Served};
 use crate::cli::{browser, limits};
-use crate::collect::view::Viewer;
-use crate::pipeline::Inputs;
-use crate::pipeline::explorer::check_inputs;
+use causet_collect::view::Viewer;
+use causet_pipeline::Inputs;
+use causet_pipeline::explorer::check_inputs;
 
 #[derive(Clone, Debug, clap::Args)]
 #[command(

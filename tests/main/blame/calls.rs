@@ -1,11 +1,11 @@
 //! What `diff` and the detectors say about calls does not depend on the spans inside a process, nor on the end that has the status.
 
 use super::rewrites::Rewrite;
-use causet::calls::Family;
-use causet::causal::CausalOutline;
-use causet::compare::{Calls, changes};
-use causet::detect::{Settings, Tallies, View, detect};
-use causet::store::{SpanKind, SpanStore};
+use causet_analyses::compare::{Calls, changes};
+use causet_analyses::detect::{Settings, Tallies, View, detect};
+use causet_traces::calls::Family;
+use causet_traces::causal::CausalOutline;
+use causet_traces::store::{SpanKind, SpanStore};
 use std::collections::BTreeSet;
 
 /// These are about the spans themselves.

@@ -1,7 +1,7 @@
 //! The critical path, the overview and the causes agree on whose a wait is, also while no span runs.
 
 use super::*;
-use causet::outcome::Tables;
+use causet_report::outcome::Tables;
 
 fn tables(data: &Data) -> Tables {
     analyzed(data, None).analysis.tables.unwrap()

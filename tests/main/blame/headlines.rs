@@ -1,10 +1,10 @@
 //! The numbers and names of a headline, counted again from the spans by what the sentence says.
 
 use super::{CLIENT, Request, SERVER, analyzed, record};
-use causet::outcome::{Analysis, Confidence};
-use causet::pipeline::{Context, Data, Inputs, read};
-use causet::statistics::mixed;
-use causet::store::{Any, SpanKind, SpanStore, StatusCode, StoredSpan};
+use causet_pipeline::{Context, Data, Inputs, read};
+use causet_report::outcome::{Analysis, Confidence};
+use causet_report::statistics::mixed;
+use causet_traces::store::{Any, SpanKind, SpanStore, StatusCode, StoredSpan};
 use regex::Regex;
 use std::collections::BTreeSet;
 

@@ -2,9 +2,9 @@
 
 use super::{CLIENT, INTERNAL, Request, SERVER, analyzed, brief, causes, record, services};
 use crate::kit::run_in;
-use causet::outcome::{Confidence, Report, Severity};
-use causet::pipeline::Data;
-use causet::report::{Look, by_id};
+use causet_pipeline::Data;
+use causet_render::{Look, by_id};
+use causet_report::outcome::{Confidence, Report, Severity};
 use std::ops::Range;
 
 const ROUTES: [&str; 12] = ["/a", "/b", "/c", "/d", "/e", "/f", "/g", "/h", "/i", "/j", "/k", "/l"];

@@ -1,7 +1,7 @@
 //! Work that outlasts its request, and spans that stop waiting for it.
 
 use super::*;
-use causet::outcome::PathStep;
+use causet_report::outcome::PathStep;
 
 fn path(data: &Data) -> Vec<PathStep> {
     analyzed(data, None).analysis.tables.unwrap().slowest.remove(0).critical_path

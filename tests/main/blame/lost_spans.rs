@@ -1,8 +1,8 @@
 //! A span that never ends is never exported. The error of a call below it still explains that of its visit.
 
 use super::{CLIENT, INTERNAL, Request, SERVER, causes, record, services};
-use causet::calls::Family;
-use causet::statistics::mixed;
+use causet_report::statistics::mixed;
+use causet_traces::calls::Family;
 
 /// `web` publishes a task through a span of its library, and fails if `broker` refuses it.
 fn publish(request: &mut Request, fails: bool) {

@@ -14,11 +14,11 @@ pub mod rewrites;
 mod scopes;
 mod shapes;
 
-use causet::outcome::{Confidence, Report, RootCause, Severity};
-use causet::pipeline::{AnalyzeOptions, Context, Data, analyze};
-use causet::report::{Look, by_id};
-use causet::statistics::mixed;
-use causet::store::{Any, NewEvent, NewSpan, StoreBuilder};
+use causet_pipeline::{AnalyzeOptions, Context, Data, analyze};
+use causet_render::{Look, by_id};
+use causet_report::outcome::{Confidence, Report, RootCause, Severity};
+use causet_report::statistics::mixed;
+use causet_traces::store::{Any, NewEvent, NewSpan, StoreBuilder};
 
 const INTERNAL: i32 = 1;
 const SERVER: i32 = 2;

@@ -2,8 +2,8 @@
 
 use super::{CLIENT, INTERNAL, SERVER, causes, record};
 use crate::kit::{Desk, run};
-use causet::pipeline::Data;
-use causet::statistics::mixed;
+use causet_pipeline::Data;
+use causet_report::statistics::mixed;
 
 pub(super) fn saved(data: &Data) -> Desk {
     let desk = Desk::new();

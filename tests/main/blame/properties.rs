@@ -2,12 +2,12 @@
 
 use super::calls::differences;
 use super::rewrites::{Rewrite, renamed};
-use causet::calls::Family;
-use causet::outcome::{Analysis, Confidence, RootCause};
-use causet::pipeline::{Context, Inputs, read};
-use causet::root_cause::{Traffic, compare};
-use causet::statistics::mixed;
-use causet::store::SpanStore;
+use causet_analyses::root_cause::{Traffic, compare};
+use causet_pipeline::{Context, Inputs, read};
+use causet_report::outcome::{Analysis, Confidence, RootCause};
+use causet_report::statistics::mixed;
+use causet_traces::calls::Family;
+use causet_traces::store::SpanStore;
 use serde::Deserialize;
 use std::sync::OnceLock;
 

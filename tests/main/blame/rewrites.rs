@@ -1,8 +1,8 @@
 //! Ways in which another instrumentation, or a longer recording, would show the same incident.
 
-use causet::calls::undecided::is_outcome_key;
-use causet::statistics::mixed;
-use causet::store::{Any, Event, NewSpan, Rows, SpanKind, SpanLink, SpanStore, StoreBuilder, StoredSpan, Sym};
+use causet_report::statistics::mixed;
+use causet_traces::calls::undecided::is_outcome_key;
+use causet_traces::store::{Any, Event, NewSpan, Rows, SpanKind, SpanLink, SpanStore, StoreBuilder, StoredSpan, Sym};
 use std::collections::BTreeMap;
 
 const SECOND: u64 = 1_000_000_000;

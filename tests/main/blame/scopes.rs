@@ -1,7 +1,7 @@
 //! At which rung calls are compared, where a cause is, and which errors are none. Each rule is tried beside a twin that it must not fit.
 
 use super::{CLIENT, SERVER, analyzed, causes, record, services};
-use causet::statistics::mixed;
+use causet_report::statistics::mixed;
 
 /// Letters only, so that nothing takes it for a value.
 fn word(number: u64) -> String {

@@ -3,8 +3,8 @@
 use super::calls::differences;
 use super::rewrites::Rewrite;
 use super::{CLIENT, INTERNAL, Request, SERVER, analyzed, record};
-use causet::outcome::{Confidence, Severity};
-use causet::pipeline::{Context, Data, diff};
+use causet_pipeline::{Context, Data, diff};
+use causet_report::outcome::{Confidence, Severity};
 
 /// Each route has the pattern of one detector.
 fn patterns(request: &mut Request) {

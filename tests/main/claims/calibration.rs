@@ -2,11 +2,11 @@
 
 use crate::kit::{Draws, MS, Random};
 use crate::sized;
-use causet::causal::Family;
-use causet::outcome::{Analysis, Confidence, RootCause};
-use causet::root_cause::{Traffic, compare, suspects};
-use causet::statistics::mixed;
-use causet::store::{NewSpan, SpanStore, StoreBuilder};
+use causet_analyses::root_cause::{Traffic, compare, suspects};
+use causet_report::outcome::{Analysis, Confidence, RootCause};
+use causet_report::statistics::mixed;
+use causet_traces::calls::Family;
+use causet_traces::store::{NewSpan, SpanStore, StoreBuilder};
 
 const ROUTES: [&str; 6] = ["/books", "/basket", "/search", "/account", "/orders", "/help"];
 

@@ -4,8 +4,8 @@ use super::spans::{attribute, items};
 use super::{analyze, import, recordings};
 use crate::kit::Desk;
 use crate::sample::one_in;
-use causet::statistics::mixed;
-use causet::store::{NewSpan, StoreBuilder};
+use causet_report::statistics::mixed;
+use causet_traces::store::{NewSpan, StoreBuilder};
 use serde_json::{Value, json};
 use std::collections::{BTreeMap, BTreeSet};
 

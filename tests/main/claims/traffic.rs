@@ -1,7 +1,7 @@
 //! Random traffic in which nothing changes over time. A seed chooses the system, and another one its requests.
 
 use crate::kit::{CLIENT, Draws, MS, Random, SERVER, Sketch};
-use causet::statistics::mixed;
+use causet_report::statistics::mixed;
 
 pub const BACKENDS: [&str; 4] = ["rooms", "rates", "users", "geo"];
 

@@ -4,10 +4,10 @@ mod deployments;
 mod redis;
 
 use crate::kit::Random;
-use causet::extract::{Rule, RuleText, rule_set};
-use causet::outcome::Answer::{self, Holds, Unknown, Violated};
-use causet::outcome::CheckResult;
-use causet::pipeline::{CheckOptions, Context, check, read_bytes};
+use causet_pipeline::{CheckOptions, Context, check, read_bytes};
+use causet_report::outcome::Answer::{self, Holds, Unknown, Violated};
+use causet_report::outcome::CheckResult;
+use causet_traces::extract::{Rule, RuleText, rule_set};
 use serde_json::{Value, json};
 use std::collections::BTreeMap;
 use std::sync::Arc;

@@ -2,8 +2,8 @@
 
 use super::*;
 use crate::kit::Desk;
-use causet::pipeline::OperationOrder;
 use causet_checkers::{ClockBounds, Clocks};
+use causet_pipeline::OperationOrder;
 
 #[test]
 fn each_command_has_its_rule() {

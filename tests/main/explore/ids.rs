@@ -1,8 +1,8 @@
 //! `causet explain` knows the ids that reports print.
 
 use crate::kit::Desk;
-use causet::outcome::{Answer, Certainty, Mechanism, RaceKind};
 use causet_checkers::isolation::Anomaly;
+use causet_report::outcome::{Answer, Certainty, Mechanism, RaceKind};
 use regex::Regex;
 use std::collections::BTreeSet;
 use std::path::Path;
@@ -48,7 +48,10 @@ fn every_id_is_explained() {
     ids.extend(Mechanism::ALL.map(|mechanism| mechanism.id().to_owned()));
     ids.extend(RaceKind::ALL.map(|kind| kind.id().to_owned()));
     ids.extend(
-        causet::algorithms::ALL.iter().flat_map(|system| system.about().invariants).map(|(id, _)| (*id).to_owned()),
+        causet_systems::algorithms::ALL
+            .iter()
+            .flat_map(|system| system.about().invariants)
+            .map(|(id, _)| (*id).to_owned()),
     );
     for (path, pattern) in WRITTEN {
         let before = ids.len();

@@ -3,7 +3,9 @@
 use super::{SECRET, recorded, requests};
 use crate::kit::{Desk, Launch, MS, Random, Sketch, causet};
 use crate::partitions::TINY;
-use causet::pipeline::{self, AnalyzeOptions, Context, DiffOptions, Filter, Inputs, QueryOptions, Scale, TraceOrder};
+use causet_pipeline::{
+    self as pipeline, AnalyzeOptions, Context, DiffOptions, Filter, Inputs, QueryOptions, Scale, TraceOrder,
+};
 use serde_json::Value;
 use std::cmp::Reverse;
 
@@ -136,7 +138,7 @@ fn partitions_select_the_same_although_most_lack_the_name() {
     let context = Context::default().with_conditions(&["operation == 'rare' or duration > 600ms".to_owned()]).unwrap();
 
     let options = AnalyzeOptions::default();
-    let in_memory = pipeline::analyze_inputs(&inputs, &[], &options, &context).unwrap();
+    let in_memory = pipeline::analyze_paths(&inputs, &[], &options, &|_| {}, &context).unwrap();
     let in_parts = pipeline::analyze_in_partitions(&options, (&inputs, &[]), spill, &context).unwrap().unwrap();
     assert_eq!(in_memory.analysis.spans(), 23);
     assert_eq!(in_parts.filtered, in_memory.filtered);
@@ -145,7 +147,7 @@ fn partitions_select_the_same_although_most_lack_the_name() {
     let filtered = compared.unwrap().unwrap().filtered.unwrap();
     assert_eq!((filtered.matching.spans, filtered.reference.spans), (23, 23));
 
-    let targets = [(causet::formats::by_id("otlp-json").unwrap(), None)];
+    let targets = [(causet_formats::by_id("otlp-json").unwrap(), None)];
     let converted =
         pipeline::convert_in_pieces((&inputs, &Filter::default()), &targets, &mut Vec::new(), spill, &context);
     assert_eq!(converted.unwrap().unwrap().written_spans, 23);

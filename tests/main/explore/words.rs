@@ -2,7 +2,7 @@
 
 use super::{SECRET, recorded, requests};
 use crate::kit::{CLIENT, Desk, MS, SERVER, Sketch, attribute};
-use causet::pipeline::{self, Context, Inputs, QueryOptions, Scale};
+use causet_pipeline::{self as pipeline, Context, Inputs, QueryOptions, Scale};
 use serde_json::{Value, json};
 use std::collections::BTreeSet;
 

@@ -2,7 +2,7 @@
 
 use super::backend_server::{Backend, Kind, Limit, MILLISECOND, Request, SECOND, Server, Stored, ok, refusal};
 use crate::kit::{Desk, Draws, Launch, Random, causet, run_in};
-use causet::pipeline::{Context, Data, Inputs, read};
+use causet_pipeline::{Context, Data, Inputs, read};
 use serde_json::json;
 use std::collections::BTreeSet;
 use std::sync::atomic::{AtomicUsize, Ordering};

@@ -3,10 +3,10 @@
 use super::STALE;
 use super::unread::{check, proposed};
 use crate::kit::{Desk, Draws, Random};
-use causet::config;
-use causet::formats::UnknownFields;
-use causet::outcome::{Answer, FullReport};
-use causet::pipeline::{CheckRequest, Context, read_bytes};
+use causet_formats::UnknownFields;
+use causet_gate::config;
+use causet_pipeline::{CheckOptions, Context, read_bytes};
+use causet_report::outcome::{Answer, Report};
 use serde_json::{Value, json};
 use std::collections::BTreeMap;
 use std::path::Path;
@@ -77,13 +77,13 @@ fn written(records: &[Value], style: usize) -> String {
     records.iter().enumerate().map(line).collect()
 }
 
-pub(super) fn report(history: &str, section: &str, unknown_fields: UnknownFields) -> FullReport {
+pub(super) fn report(history: &str, section: &str, unknown_fields: UnknownFields) -> Report {
     let loaded = config::parse(Path::new("causet.toml"), format!("[history]\n{section}")).unwrap();
     let context = Context::default().with_reading(|reading| {
-        reading.mapping = loaded.history;
+        reading.mapping = loaded.config.history;
         reading.unknown_fields = unknown_fields;
     });
-    CheckRequest::default().check(&read_bytes("h", history.as_bytes(), &context), &context)
+    causet_pipeline::check(&read_bytes("h", history.as_bytes(), &context), &CheckOptions::default(), &context)
 }
 
 #[test]
@@ -98,7 +98,7 @@ fn a_field_of_any_name_gives_no_wrong_verdict_and_one_line_gives_the_right_one()
         let [field] = &denied.unread_fields[..] else { panic!("seed {seed}: {:?}\n{history}", denied.unread_fields) };
         assert_eq!(field.field, path, "seed {seed}");
         let warned = report(&history, "", UnknownFields::Warn);
-        let condition = causet_report::outcome::Report::from(warned.clone()).condition(&warned.results);
+        let condition = warned.condition(&warned.results);
         let is_named = condition == Some(format!("if `{path}` does not matter"));
         assert!(is_named || warned.answer() == Some(Answer::Unknown), "seed {seed}:\n{history}");
         let line = match meaning {

@@ -1,7 +1,7 @@
 //! In any envelope and layout of OTLP JSON, a bad span costs only itself.
 
-use causet::formats::{Reading, Source, by_id};
-use causet::node::Random;
+use causet_formats::{Reading, Source, by_id};
+use causet_systems::node::Random;
 use serde_json::{Value, json};
 
 /// Fields that make a span unreadable. The last four are not valid JSON.

@@ -2,7 +2,7 @@
 
 use super::{content, read};
 use crate::kit::listing;
-use causet::store::{Any, Rows, SpanStore};
+use causet_traces::store::{Any, Rows, SpanStore};
 use std::fs;
 
 /// What every exporter keeps of each span. Some have only text as values.

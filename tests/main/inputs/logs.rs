@@ -1,7 +1,7 @@
 //! The layers around the lines of any text format.
 
 use super::{STALE, content, read};
-use causet::node::Random;
+use causet_systems::node::Random;
 use std::fs;
 
 /// A clean file of each text format.

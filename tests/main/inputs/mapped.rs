@@ -2,8 +2,8 @@
 
 use super::denied::{DENY, report};
 use super::unread::check;
-use causet::formats::UnknownFields;
-use causet::outcome::Answer;
+use causet_formats::UnknownFields;
+use causet_report::outcome::Answer;
 use serde_json::json;
 
 #[test]

@@ -22,8 +22,8 @@ mod tables;
 mod unread;
 mod vendors;
 
-use causet::formats::by_id;
-use causet::pipeline::{Context, Data, read_bytes};
+use causet_formats::by_id;
+use causet_pipeline::{Context, Data, read_bytes};
 
 /// A stale read, as complete operations.
 const STALE: &str = r#"{"process":"ann","f":"write","key":"x","input":1,"call":100,"return":150}

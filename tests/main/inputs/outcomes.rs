@@ -2,9 +2,9 @@
 
 use super::{content, read};
 use crate::kit::{Desk, Draws, Random, attribute};
-use causet::config::parse;
-use causet::outcome::Answer;
-use causet::pipeline::{Context, Inputs, Plan};
+use causet_gate::config::parse;
+use causet_pipeline::{Context, Inputs, Plan};
+use causet_report::outcome::Answer;
 use serde_json::{Value, json};
 
 const RATE: &str = "[[expect]]\nthat = 'requests.error_rate < 10%'\n";
@@ -14,7 +14,7 @@ fn verdict(data: &str, top: &str, rest: &str) -> Answer {
     let folder = Desk::with(&[("data", data.as_bytes())]);
     let text = format!("{top}\n[traces]\ninputs = 'data'\n{rest}");
     let plan = Plan::new(parse(&folder.join("causet.toml"), text).unwrap()).unwrap();
-    plan.run(&Inputs::default(), &Context::default()).answer().unwrap()
+    causet_pipeline::gate(&plan, &Inputs::default(), &Context::default()).answer().unwrap()
 }
 
 /// Without `deny`, a gate believes the status, and names the field that it has not read.

@@ -1,8 +1,8 @@
 //! Tables of spans that a program for data frames has partitioned or edited.
 
 use crate::kit::{Desk, encoded};
-use causet::pipeline::{Context, Inputs, read, read_bytes};
-use causet::store::{SpanStore, StoreBuilder};
+use causet_pipeline::{Context, Inputs, read, read_bytes};
+use causet_traces::store::{SpanStore, StoreBuilder};
 use polars::prelude::{Column, DataFrame, ParquetReader, ParquetWriter, SerReader};
 use std::io::Cursor;
 

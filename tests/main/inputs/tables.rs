@@ -2,7 +2,7 @@
 
 use super::{content, read};
 use crate::kit::Desk;
-use causet::pipeline::Data;
+use causet_pipeline::Data;
 
 /// Four spans of one trace, with one more column; as CSV and as JSON lines.
 fn tables(column: &str, cells: [&str; 4]) -> [String; 2] {

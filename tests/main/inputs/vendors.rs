@@ -2,14 +2,14 @@
 
 use super::{content, read};
 use crate::kit::encoded;
-use causet::pipeline::Data;
+use causet_pipeline::Data;
 use serde_json::{Value, json};
 
 /// A line for each span: its parent, service, name, kind, duration in microseconds, and why it failed.
 fn outline(data: &Data) -> Vec<String> {
     content(data).unwrap();
     let store = &data.spans;
-    let line = |span: causet::store::StoredSpan<'_>| {
+    let line = |span: causet_traces::store::StoredSpan<'_>| {
         let parent = store.iter().find(|other| (other.trace_id(), other.id()) == (span.trace_id(), span.parent()));
         let parent = parent.map_or(if span.parent() == 0 { "-" } else { "missing" }, |parent| parent.name_text());
         let failure =
@@ -216,7 +216,7 @@ fn a_timeline_that_was_converted_has_its_ids_and_times() {
     let original = read(std::fs::read("testdata/field/sources/flag.csv").unwrap());
     let timeline = encoded("perfetto", &original.spans);
     let facts = |data: &Data| {
-        let of = |span: causet::store::StoredSpan<'_>| {
+        let of = |span: causet_traces::store::StoredSpan<'_>| {
             (
                 (span.trace_id(), span.id(), span.parent()),
                 span.start(),

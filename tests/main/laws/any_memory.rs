@@ -3,7 +3,7 @@
 
 use crate::kit::{Desk, Draws, MS, Random, SERVER, Sketch, attributes, otlp_line};
 use crate::partitions::TINY;
-use causet::pipeline::{self, AnalyzeOptions, Context, DiffOptions, Inputs, Plan, Scale};
+use causet_pipeline::{self as pipeline, AnalyzeOptions, Context, DiffOptions, Inputs, Plan, Scale};
 use causet_report::outcome::{Answer, Finding, Report, Severity};
 use serde_json::{Value, json};
 use std::collections::BTreeSet;
@@ -29,14 +29,17 @@ impl Subcommand {
 
         match (self, scale) {
             (Gate, _) => gate(desk, "", scale),
-            (Diff, None) => pipeline::diff_inputs(&base, &head, fail_on, context).unwrap().into(),
+            (Diff, None) => {
+                pipeline::diff_paths(&base, &head, &DiffOptions { fail_on, ..DiffOptions::default() }, &|_| {}, context)
+                    .unwrap()
+            }
             (Diff, Some(scale)) => {
                 let options = DiffOptions { fail_on, ..DiffOptions::default() };
                 pipeline::diff_in_partitions((&head, &base), &options, (scale, desk.as_ref()), context)
                     .unwrap()
                     .unwrap()
             }
-            (_, None) => pipeline::analyze_inputs(&head, &base, &options, context).unwrap().into(),
+            (_, None) => pipeline::analyze_paths(&head, &base, &options, &|_| {}, context).unwrap(),
             (_, Some(scale)) => {
                 pipeline::analyze_in_partitions(&options, (&head, &base), (scale, desk.as_ref()), context)
                     .unwrap()
@@ -48,7 +51,7 @@ impl Subcommand {
 
 fn gate(desk: &Desk, configuration: &str, scale: Option<Scale>) -> Report {
     let text = format!("[traces]\ninputs = 'head'\n[analyze]\nfail-on = 'high'\n{configuration}");
-    let plan = Plan::new(causet::config::parse(&desk.join("causet.toml"), text).unwrap()).unwrap();
+    let plan = Plan::new(causet_gate::config::parse(&desk.join("causet.toml"), text).unwrap()).unwrap();
     let context = Context::default();
     plan.run_at(&Inputs::default(), (scale.unwrap_or_else(|| Scale::of(&context)), desk.as_ref()), &context).into()
 }
@@ -155,7 +158,7 @@ fn a_comparison_passes_only_for_what_it_has_compared() {
     desk.run("diff base head --report markdown").exits(0).says("nothing could be compared");
 
     // The released form of the report has no coverage, and must not pass either.
-    let released = causet::outcome::Report::from(Diff.run(&desk, None));
+    let released = causet_report::outcome::Report::from(Diff.run(&desk, None));
     assert_eq!(released.answer(), Some(Answer::Unknown));
 }
 
@@ -368,7 +371,7 @@ fn a_filter_takes_a_route_or_any_name_that_it_replaces() {
         let filter = pipeline::Filter { operations, ..Default::default() };
         let options = AnalyzeOptions { filter, ..AnalyzeOptions::default() };
         let report: Report =
-            pipeline::analyze_inputs(&Inputs::new([desk.path("head")]), &[], &options, &Context::default())
+            pipeline::analyze_paths(&Inputs::new([desk.path("head")]), &[], &options, &|_| {}, &Context::default())
                 .unwrap()
                 .into();
 

@@ -1,10 +1,10 @@
 //! "Before" has one definition. Executions with known true times are recorded with coarse clocks, offsets and late ends.
 
 use crate::kit::{CLIENT, Desk, MS, SERVER, Sketch};
-use causet::calls::Family;
-use causet::causal::before::{Before, ClockEvidence, SpanTimes};
-use causet::node::Random;
-use causet::store::{NewSpan, StoreBuilder};
+use causet_systems::node::Random;
+use causet_traces::calls::Family;
+use causet_traces::causal::before::{Before, ClockEvidence, SpanTimes};
+use causet_traces::store::{NewSpan, StoreBuilder};
 use std::time::Duration;
 
 /// A request that asks `auth` for a permit and writes, one right after the other. Its ids begin with `id`.

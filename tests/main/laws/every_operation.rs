@@ -51,7 +51,7 @@ fn a_renamed_operation_never_passes_unnamed() {
                     renamed[at]["f"] = "frobnicate".into();
                     let renamed = history(&renamed);
                     let prepared = prepare(&renamed, &query).unwrap();
-                    let is_named = prepared.warnings(property.id).concat().contains("1 `frobnicate`");
+                    let is_named = prepared.warnings(property.id).iter().any(|it| it.text.contains("1 `frobnicate`"));
                     if prepared.check(property.id).unwrap().verdict.id() == "holds" && !is_named {
                         passes.insert([model.id, property.id]);
                     }

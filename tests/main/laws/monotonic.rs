@@ -2,9 +2,9 @@
 
 use crate::kit::{Desk, Draws, Random};
 use crate::released_verdicts::Judgment;
-use causet::outcome::Severity;
-use causet::statistics::mixed;
-use causet::store::{NewSpan, SpanStore, StoreBuilder};
+use causet_report::outcome::Severity;
+use causet_report::statistics::mixed;
+use causet_traces::store::{NewSpan, SpanStore, StoreBuilder};
 use std::collections::BTreeMap;
 use std::ops::Range;
 
@@ -88,15 +88,17 @@ fn project() -> Desk {
 #[cfg(feature = "collect")]
 #[expect(clippy::disallowed_methods, reason = "simulated time needs an instant to start from")]
 fn announced(spans: &SpanStore) -> Option<Severity> {
-    let options = causet::collect::CollectOptions::default();
+    let options = causet_collect::CollectOptions::default();
     let start = std::time::Instant::now();
-    let mut live = causet::collect::LiveTraces::new(&options, start);
+    let mut live = causet_collect::LiveTraces::new(&options, start);
     live.add(spans, start + options.delay);
 
     let (snapshot, news) = live.judge(start + options.delay * 3, true).unwrap();
     let news = news?.analysis;
-    let causes =
-        news.root_causes.iter().filter_map(|cause| causet::root_cause::finding_of(&snapshot.report.analysis, cause));
+    let causes = news
+        .root_causes
+        .iter()
+        .filter_map(|cause| causet_analyses::root_cause::finding_of(&snapshot.report.analysis, cause));
     causes.chain(&news.findings).map(|finding| finding.severity).max()
 }
 

@@ -4,14 +4,14 @@
 //! `Report::problems`.
 
 use crate::kit::{Draws, Random};
-use causet::report::{ALL, Look, by_id};
+use causet_render::{ALL, Look, by_id};
+use causet_report::filled;
 use causet_report::outcome::{
     Answer, Aspect, CallChange, CallStats, Certainty, Changes, CheckResult, Excuse, ExcuseKind, Expectation,
     ExpectationKind, Finding, Gap, Gate, InputError, LabReport, PairOutcome, ProvokedPair, ProvokedRace, Race,
     RaceCoverage, Report, Severity, SpanRef, Summary, Sweep, SweepRow, TestChange, TestChangeKind, Unknown, Value,
     Violation, fingerprint,
 };
-use causet_report::{compat, filled};
 
 const THRESHOLD: Severity = Severity::High;
 
@@ -260,7 +260,7 @@ fn every_format_names_every_problem_that_fails_the_run() {
         // The other two are the rows of a query, and a picture of counterexamples.
         for renderer in ALL.iter().filter(|renderer| !["csv", "svg"].contains(&renderer.entry.id)) {
             let format = renderer.entry.id;
-            let text = renderer.text(&report, &Look::default());
+            let text = renderer.render(&report, &Look::default());
 
             // Beside the text, errors go to standard error.
             let expected = failures.iter().filter(|failure| format != "text" || failure.answer != Answer::Error);
@@ -283,12 +283,7 @@ fn each_failure_is_listed_once_and_reaches_the_verdict() {
 
         let is_violated = planted.contains(&Answer::Violated);
         assert_eq!(report.ruling().answers().any(|answer| answer == Answer::Violated), is_violated, "{case}");
-        let junit = by_id("junit").unwrap().text(&report, &Look::default());
+        let junit = by_id("junit").unwrap().render(&report, &Look::default());
         assert_eq!(junit.contains("<failure"), is_violated, "{case}");
-
-        // The plain released form has races and changed tests only as expectations.
-        let plain = compat::Report::from(report.clone());
-        assert_eq!(plain.answers().any(|answer| answer == Answer::Violated), is_violated, "{case}");
-        assert_eq!(plain.issues(), report.issues(), "{case}");
     }
 }

@@ -3,8 +3,8 @@
 //! The inputs mislead every estimate: their files are tiny, and their few spans are huge.
 
 use crate::kit::{Desk, Draws, Launch, Random, causet};
-use causet::outcome::{Answer, Severity};
-use causet::pipeline::{self, AnalyzeOptions, Context, Inputs, Limits};
+use causet_pipeline::{self as pipeline, AnalyzeOptions, Context, Inputs, Limits};
+use causet_report::outcome::{Answer, Severity};
 use opentelemetry_proto::tonic::common::v1::{AnyValue, KeyValue, any_value};
 use opentelemetry_proto::tonic::trace::v1::{ResourceSpans, ScopeSpans, Span, Status, TracesData};
 use prost::Message;
@@ -122,9 +122,10 @@ fn the_library_spills_too() {
     assert!(sizes.len() > 1 && sizes.iter().sum::<u64>() == SPANS, "{sizes:?}");
 
     let options = AnalyzeOptions { fail_on: Some(Severity::Low), ..AnalyzeOptions::default() };
-    let report = pipeline::analyze_inputs(&inputs, &[], &options, &context).unwrap();
+    let report = pipeline::analyze_paths(&inputs, &[], &options, &|_| {}, &context).unwrap();
     assert_eq!((report.answer(), context.stopped()), (Some(Answer::Violated), None));
 
-    let report = pipeline::diff_inputs(&[folder.path("base")], &inputs, options.fail_on, &context).unwrap();
+    let options = pipeline::DiffOptions { fail_on: options.fail_on, ..Default::default() };
+    let report = pipeline::diff_paths(&[folder.path("base")], &inputs, &options, &|_| {}, &context).unwrap();
     assert_eq!((report.answer(), context.stopped()), (Some(Answer::Violated), None));
 }

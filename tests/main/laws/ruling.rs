@@ -1,8 +1,7 @@
 //! Only a coverage gives a pass, and the released forms of a report have the verdict of the inner one.
 
 use crate::kit::{Random, run};
-use causet::pipeline::{Context, Inputs, RaceOptions, verbs};
-use causet_report::compat;
+use causet_pipeline::{Context, Inputs, RaceOptions};
 use causet_report::outcome::{Answer, Coverage, Judge, Leniency, OmissionEffect, Report, Ruling};
 
 #[test]
@@ -33,23 +32,20 @@ fn a_pass_needs_something_decided_and_a_harmless_reason_for_all_the_rest() {
 }
 
 #[test]
-fn each_form_of_a_report_has_the_same_verdict_and_expectations() {
+fn a_report_that_is_stored_and_read_has_the_same_verdict_and_expectations() {
     let stored = "testdata/released/c46daca/stored";
     let races = ["races/serial.jsonl", "races/mysql.jsonl", "races/unique.jsonl", "traces.parquet"].map(|file| {
-        verbs::races(&Inputs::new([format!("{stored}/{file}")]), &RaceOptions::default(), &Context::default())
+        causet_pipeline::races(&Inputs::new([format!("{stored}/{file}")]), &RaceOptions::default(), &Context::default())
     });
     let gates = ["holds", "violated", "unknown", "empty"].map(|name| format!("testdata/gate/{name}.toml"));
     let configs = gates.into_iter().chain([format!("{stored}/tests/causet.toml")]);
     let gates = configs.map(|config| run(&["gate", "--json", "--config", &config]).parse::<Report>());
 
-    for inner in races.into_iter().chain(gates) {
-        let plain = Report::from(compat::Report::from(inner.clone()));
-        let full = Report::from(compat::FullReport::from(inner.clone()));
-        for other in [plain, full] {
-            assert_eq!(other.answer(), inner.answer());
-            assert_eq!(other.is_conclusive(), inner.is_conclusive());
-            assert_eq!(other.expectations(), inner.expectations());
-            assert_eq!(other.analysis.tables, inner.analysis.tables);
-        }
+    for report in races.into_iter().chain(gates) {
+        let read: Report = serde_json::from_str(&serde_json::to_string(&report).unwrap()).unwrap();
+        assert_eq!(read.answer(), report.answer());
+        assert_eq!(read.is_conclusive(), report.is_conclusive());
+        assert_eq!(read.expectations(), report.expectations());
+        assert_eq!(read.analysis.tables, report.analysis.tables);
     }
 }

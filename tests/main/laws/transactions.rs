@@ -1,8 +1,8 @@
 //! The five laws for those who read statements: races, rules by key, the structure, and the severities of detectors.
 
 use crate::kit::{CLIENT, Desk, MS, Random, SERVER, Sketch};
-use causet::outcome::{Answer, Severity};
-use causet::pipeline::{Context, Inputs, Plan, Scale};
+use causet_pipeline::{Context, Inputs, Plan, Scale};
+use causet_report::outcome::{Answer, Severity};
 
 const CONFIGURATION: &str = r#"
 traces = { inputs = "spans.jsonl" }
@@ -82,7 +82,7 @@ fn desk(spelling: Spelling) -> Desk {
 }
 
 fn verdicts_at(desk: &Desk, scale: Scale) -> Verdicts {
-    let configuration = causet::config::parse(&desk.join("causet.toml"), CONFIGURATION.to_owned()).unwrap();
+    let configuration = causet_gate::config::parse(&desk.join("causet.toml"), CONFIGURATION.to_owned()).unwrap();
     let report = Plan::new(configuration).unwrap().run_at(&Inputs::default(), (scale, desk), &Context::default());
     assert_eq!(report.errors, []);
 

@@ -1,9 +1,9 @@
 //! However libraries record who waits for whom, the critical path leads to the work that a request waited for.
 
 use crate::kit::Random;
-use causet::calls::{Family, Stretch};
-use causet::causal::{critical_path, self_times};
-use causet::store::{NewLink, NewSpan, SpanStore, StoreBuilder};
+use causet_traces::calls::{Family, Stretch};
+use causet_traces::latency::{critical_path, self_times};
+use causet_traces::store::{NewLink, NewSpan, SpanStore, StoreBuilder};
 
 const MS: u64 = 1_000_000;
 const INTERNAL: i32 = 1;

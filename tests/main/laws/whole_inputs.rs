@@ -1,12 +1,14 @@
 //! A part is not the whole: no verb takes some files of a store, or of an unfinished output, for all of them.
 
 use crate::kit::{Desk, Random};
-use causet::formats::by_id;
-use causet::outcome::Answer;
-use causet::pipeline::{self, AnalyzeOptions, Context, Done, Filter, Inputs, Plan, Progress, QueryOptions, Scale};
-use causet::store::{NewSpan, SpanStore, StoreBuilder};
+use causet_formats::by_id;
 use causet_formats::traces::otlp::segment::{FileKind, StoreName};
 use causet_formats::traces::parquet;
+use causet_pipeline::{
+    self as pipeline, AnalyzeOptions, Context, Done, Filter, Inputs, Plan, Progress, QueryOptions, Scale,
+};
+use causet_report::outcome::Answer;
+use causet_traces::store::{NewSpan, SpanStore, StoreBuilder};
 use std::fs;
 use std::ops::Range;
 use std::path::Path;
@@ -69,7 +71,7 @@ fn seen_by(verb: &str, store: &Path, context: &Context) -> u64 {
 
     match verb {
         "read" => pipeline::read(inputs, context).spans.len() as u64,
-        "analyze" => pipeline::analyze_inputs(inputs, &[], options, context).unwrap().analysis.spans(),
+        "analyze" => pipeline::analyze_paths(inputs, &[], options, &|_| {}, context).unwrap().analysis.spans(),
         "analyze in partitions" => {
             pipeline::analyze_in_partitions(options, (inputs, &[]), spill, context).unwrap().unwrap().analysis.spans()
         }
@@ -86,9 +88,14 @@ fn seen_by(verb: &str, store: &Path, context: &Context) -> u64 {
             pipeline::read_bytes("output", &bytes, &Context::default()).spans.len() as u64
         }
         _ => {
-            let config = causet::config::parse(Path::new("causet.toml"), "[[expect]]\nthat = 'none(failed)'".into());
+            let config =
+                causet_gate::config::parse(Path::new("causet.toml"), "[[expect]]\nthat = 'none(failed)'".into());
             let plan = Plan::new(config.unwrap()).unwrap();
-            let report = if verb == "gate" { plan.run(inputs, context) } else { plan.run_at(inputs, spill, context) };
+            let report = if verb == "gate" {
+                causet_pipeline::gate(&plan, inputs, context)
+            } else {
+                plan.run_at(inputs, spill, context)
+            };
             assert_eq!(report.answer(), Some(Answer::Holds));
             report.analysis.spans()
         }

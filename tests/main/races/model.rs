@@ -1,8 +1,8 @@
 //! Interleaves small programs on a model of a database with read committed and row locks. The oracle tries all serial orders.
 
 use super::{Span, search};
-use causet::node::Random;
-use causet::outcome::{Certainty, Race, RaceKind};
+use causet_report::outcome::{Certainty, Race, RaceKind};
+use causet_systems::node::Random;
 use std::collections::{BTreeMap, BTreeSet};
 
 /// A column of a row of `t`, or the rows of `u` with one value.

@@ -1,7 +1,7 @@
 //! Recordings of real applications. Each `truth.json` says which races damaged the database.
 
-use causet::outcome::{Certainty, Race};
-use causet::pipeline::{Context, Inputs, RaceOptions, races};
+use causet_pipeline::{Context, Inputs, RaceOptions, races};
+use causet_report::outcome::{Certainty, Race};
 use serde_json::Value;
 
 #[derive(Debug, Default)]

@@ -1,7 +1,7 @@
 //! The schedules in `testdata/races/schedules.txt`, which describes its syntax.
 
 use super::{Span, search};
-use causet::outcome::Race;
+use causet_report::outcome::Race;
 use std::collections::BTreeSet;
 
 fn spans(lines: &[&str]) -> Vec<Span> {

@@ -2,7 +2,7 @@
 
 use super::{Span, store};
 use crate::kit::Desk;
-use causet::pipeline::{Context, Inputs, RaceOptions, races};
+use causet_pipeline::{Context, Inputs, RaceOptions, races};
 use causet_traces::statements::{DatabaseSchema, Statements};
 use std::fs;
 

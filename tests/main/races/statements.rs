@@ -1,7 +1,7 @@
 //! The reader of statements: dialects, placeholders, parameters, and damaged text.
 
 use super::{Span, search, store};
-use causet::node::Random;
+use causet_systems::node::Random;
 use causet_traces::statements::{DatabaseSchema, Statements, replace_literals, shape, summary};
 
 const PYTHON: &str = "db.statement.parameters";

@@ -2,10 +2,10 @@
 
 use super::{texts, violated};
 use crate::kit::{Desk, span_of};
-use causet::outcome::{Answer, Confidence, Mechanism, Why, WhyBasis};
-use causet::pipeline::{CheckRequest, Context, Done, Inputs, Progress};
 use causet_checkers::budget::Stop;
 use causet_checkers::verdict::CauseKind;
+use causet_pipeline::{CheckOptions, Context, Done, Inputs, Progress};
+use causet_report::outcome::{Answer, Confidence, Mechanism, Why, WhyBasis};
 use serde_json::{Value, json};
 use std::sync::Arc;
 
@@ -254,7 +254,7 @@ fn an_explanation_that_is_stopped_is_left_out_and_the_verdict_stays() {
     let history = folder.path("history.jsonl");
     let context = Context::default();
     let context = context.clone().with_progress(Arc::new(StopsExplaining(context.stop().clone())));
-    let report = CheckRequest::default().check_each(&Inputs::new([history]), &context, |_| {});
+    let report = causet_pipeline::check_each(&Inputs::new([history]), &CheckOptions::default(), &context, |_| {});
     assert_eq!((report.results[0].answer, &report.why), (Answer::Violated, &Vec::new()));
     assert!(report.remarks.iter().any(|remark| remark.text == "not fully explained: interrupted"));
 }

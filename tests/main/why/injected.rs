@@ -4,7 +4,7 @@ use super::scripted::MILLISECOND;
 use super::{texts, violated};
 use crate::inputs::archives::{tarball, zip};
 use crate::kit::{Desk, Random};
-use causet::outcome::{FaultWindow, FullReport, Mechanism, Why};
+use causet_report::outcome::{FaultWindow, Mechanism, Report, Why};
 use serde_json::{Value, json};
 use std::fs;
 
@@ -99,9 +99,12 @@ fn a_run_in_an_archive_is_checked_once_and_as_in_its_folder() {
         assert_eq!((texts(&report.why[0]), &report.why[0].fault), (texts(&simulated), &simulated.fault));
     }
     let piped = |files: &[(&str, &[u8])]| {
-        let context = causet::pipeline::Context::default();
-        causet::pipeline::CheckRequest::default()
-            .check(&causet::pipeline::read_bytes("pipe", &tarball(files), &context), &context)
+        let context = causet_pipeline::Context::default();
+        causet_pipeline::check(
+            &causet_pipeline::read_bytes("pipe", &tarball(files), &context),
+            &Default::default(),
+            &context,
+        )
     };
     let report = piped(&files);
     assert_eq!((report.results.len(), &report.errors[..]), (1, &[][..]));
@@ -158,7 +161,7 @@ fn no_other_fault_than_an_injected_one_is_named_in_a_simulation() {
     for seed in 1..=10 {
         let command =
             format!("simulate raft --mutant follower-read --ops 60 --keys 1 --duration 1s --seed {seed} --out run");
-        let report: FullReport = folder.run(&format!("{command} --report json")).parse();
+        let report: Report = folder.run(&format!("{command} --report json")).parse();
         let truth: Value = serde_json::from_slice(&fs::read(folder.join("run/truth.json")).unwrap()).unwrap();
         let injected: Vec<FaultWindow> = serde_json::from_value(truth["faults"].clone()).unwrap();
         for why in &report.why {

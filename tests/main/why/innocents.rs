@@ -2,7 +2,7 @@
 
 use super::scripted::{Run, verdict};
 use super::texts;
-use causet::outcome::Mechanism;
+use causet_report::outcome::Mechanism;
 
 /// A whole operation whose request has its value.
 fn add(run: &mut Run, process: u8, value: i64, work: impl FnOnce(&mut Run)) {

@@ -3,9 +3,9 @@
 use super::{texts, violated};
 use crate::inputs::archives::{tarball, zip};
 use crate::kit::{Desk, Random};
-use causet::formats::journal;
-use causet::outcome::{Mechanism, WhyBasis};
 use causet_checkers::history::Value;
+use causet_formats::journal;
+use causet_report::outcome::{Mechanism, WhyBasis};
 use std::fs;
 
 /// Writes events as Maelstrom does, with its caches.

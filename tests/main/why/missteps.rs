@@ -3,9 +3,9 @@
 use super::simulated::diagnosed;
 use super::{assert_well_formed, texts, violated};
 use crate::kit::Desk;
-use causet::lab::breaches;
-use causet::outcome::{Confidence, Mechanism};
-use causet::pipeline::explain_sealed;
+use causet_lab::breaches;
+use causet_pipeline::explain_sealed;
+use causet_report::outcome::{Confidence, Mechanism};
 use std::fs;
 
 const RAFT: &str = "simulate raft --faults partition --nodes 3 --clients 3 --ops 40 --keys 1 --duration 2s --seed 13";

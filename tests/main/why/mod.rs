@@ -14,7 +14,7 @@ mod values;
 use crate::inputs::archives::zip;
 use crate::kit::Desk;
 use crate::kit::why::{assert_well_formed, texts, violated};
-use causet::outcome::{Mechanism, WhyBasis};
+use causet_report::outcome::{Mechanism, WhyBasis};
 use std::fs;
 
 #[test]
@@ -131,7 +131,7 @@ fn an_innocent_write_is_not_blamed() {
 #[test]
 fn the_method_knows_no_system_and_no_bug() {
     let mut names: Vec<String> = Vec::new();
-    for system in causet::algorithms::ALL {
+    for system in causet_systems::algorithms::ALL {
         names.extend(system.about().mutants.iter().map(|mutant| mutant.id.to_owned()));
     }
     names.extend(

@@ -3,7 +3,7 @@
 use super::journals::Writer;
 use super::violated;
 use crate::kit::Desk;
-use causet::outcome::{Mechanism, Why};
+use causet_report::outcome::{Mechanism, Why};
 
 pub(super) const MILLISECOND: i64 = 1_000_000;
 

@@ -2,10 +2,10 @@
 
 use super::{assert_well_formed, texts, violated};
 use crate::kit::Desk;
-use causet::lab::diagnosis::DiagnosedRun;
-use causet::lab::{Experiment, files};
-use causet::outcome::{Confidence, Mechanism, Why, WhyBasis};
-use causet::pipeline::explain_sealed;
+use causet_lab::diagnosis::DiagnosedRun;
+use causet_lab::{Experiment, files};
+use causet_pipeline::explain_sealed;
+use causet_report::outcome::{Confidence, Mechanism, Why, WhyBasis};
 use std::fs;
 
 const STALE_READ: &str =
@@ -88,7 +88,7 @@ fn all_verbs_give_the_same_explanation() {
 }
 
 pub(super) fn diagnosed(system: &str, bug: &str, seed: u64) -> DiagnosedRun {
-    let system = causet::algorithms::by_id(system).unwrap();
+    let system = causet_systems::algorithms::by_id(system).unwrap();
     DiagnosedRun::new(&Experiment::hard(system, seed, Some(files::mutant_of(system, bug).unwrap()))).unwrap()
 }
 
@@ -140,7 +140,7 @@ fn steps_are_where_and_when_they_say() {
             assert_eq!(why.mechanism, mechanism, "{bug}: {}", texts(why));
         }
         for step in &whys[0].steps {
-            let is_it = |event: &causet::node::record::EventRow| {
+            let is_it = |event: &causet_systems::node::record::EventRow| {
                 step.span_id == Some(format!("{:016x}", record.spans()[event.span as usize].id))
                     && step.node == Some(record.cluster().name(event.node).to_string())
                     && step.time_ns.is_some_and(|time| time.abs_diff(event.time_ns as i64) < 2_000_000)
@@ -172,7 +172,7 @@ fn the_evaluation_keeps_its_truth_and_exports_no_leak() {
     for leak in ["seed:", "causet.recovered", "causet.clock", "\"elected\"", "\"term\""] {
         assert!(!traces.contains(leak), "{leak}");
     }
-    let spans = causet::pipeline::read_bytes("traces", traces.as_bytes(), &Default::default()).spans;
+    let spans = causet_pipeline::read_bytes("traces", traces.as_bytes(), &Default::default()).spans;
     let lifetimes: Vec<&str> =
         spans.iter().filter(|span| span.name_text() == "incarnation").map(|span| span.service_text()).collect();
     assert!(!spans.is_empty() && lifetimes.iter().all(|service| *service == "raft-client"), "{lifetimes:?}");

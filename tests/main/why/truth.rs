@@ -1,15 +1,15 @@
 //! What the simulator knows about causes, and its replays.
 
 use super::simulated::diagnosed;
-use causet::lab::diagnosis::mechanism_of;
-use causet::lab::{self, Experiment, JudgedBy, fault_choice, files};
-use causet::node::record::{Harm, RecordedKind};
-use causet::sim::{Recording, Run, SECOND, Variation, simulate, vary};
 use causet_checkers::Shrink;
+use causet_lab::diagnosis::mechanism_of;
+use causet_lab::{self as lab, Experiment, JudgedBy, fault_choice, files};
+use causet_systems::node::record::{Harm, RecordedKind};
+use causet_systems::sim::{Recording, Run, SECOND, Variation, simulate, vary};
 use std::collections::BTreeSet;
 
 fn experiment(faults: &str, seed: u64) -> Experiment {
-    let raft = causet::algorithms::by_id("raft").unwrap();
+    let raft = causet_systems::algorithms::by_id("raft").unwrap();
     Experiment {
         mutant: Some(files::mutant_of(raft, "local-read").unwrap()),
         servers: 3,
@@ -99,7 +99,7 @@ fn each_lost_or_duplicated_message_has_its_window() {
             let [reader, writer] = [&read["operation"], &read["writes"][0]]
                 .map(|span| run.observed.performed.iter().find(|of| *span == format!("{:016x}", of.span_id)).unwrap());
             let written = writer.operation.input.as_pair().map_or(&writer.operation.input, |(_, new)| new);
-            assert_eq!(reader.outcome, causet::node::Response::Ok(written.clone()));
+            assert_eq!(reader.outcome, causet_systems::node::Response::Ok(written.clone()));
         }
     }
 }
@@ -107,13 +107,13 @@ fn each_lost_or_duplicated_message_has_its_window() {
 #[test]
 fn the_decisive_step_of_an_early_acknowledgment_is_at_the_node_that_gave_it() {
     let run = diagnosed("multi-paxos", "ack-before-chosen", 1);
-    let [why, _] = causet::pipeline::explain_sealed(&run, None).unwrap();
+    let [why, _] = causet_pipeline::explain_sealed(&run, None).unwrap();
     assert_eq!(run.true_answers().node, why.node);
 }
 
 #[test]
 fn all_bugs_that_can_show_in_a_history_have_a_mechanism() {
-    let bugs = causet::algorithms::ALL.iter().flat_map(|system| system.about().mutants);
+    let bugs = causet_systems::algorithms::ALL.iter().flat_map(|system| system.about().mutants);
     let unlabelled = bugs.filter(|bug| mechanism_of(bug.id).is_none());
     let harms = [
         "no operation succeeds",

@@ -4,7 +4,7 @@ use super::claims::{attributes, node, span};
 use super::scripted::{MILLISECOND, Run, verdict};
 use super::{texts, violated};
 use crate::kit::Desk;
-use causet::outcome::{Confidence, FullReport, Mechanism, Why};
+use causet_report::outcome::{Confidence, Mechanism, Report, Why};
 use serde_json::{Value, json};
 use std::fs;
 
@@ -307,7 +307,7 @@ fn spans_say_what_they_carry_in_any_form() {
     assert!(why.mechanism == Mechanism::Unknown && why.summary.ends_with("record `causet.values`"), "{why:?}");
 }
 
-fn simulated(options: &str) -> (Desk, FullReport) {
+fn simulated(options: &str) -> (Desk, Report) {
     let folder = Desk::new();
     let report = violated(&folder, &format!("simulate {options} --out run"));
     (folder, report)

@@ -68,7 +68,7 @@ fn a_flaw_in_json_costs_at_most_its_span() {
         expected.extend((first..first + 3).filter(|id| lost == 0 || *id != first + 1));
         first += 3;
         // The reader of files does the same.
-        let data = causet::pipeline::read_bytes("file", body.as_bytes(), &Default::default());
+        let data = causet_pipeline::read_bytes("file", body.as_bytes(), &Default::default());
         assert_eq!(data.spans.len() as u64, 3 - lost, "{body}");
     }
     let many = format!("{}null,7,{}", format!("{},", span(0, "")).repeat(2500), span(first, ""));

@@ -3,8 +3,8 @@
 use super::{Collector, PROTOBUF, contents, request};
 use crate::kit::logs::{events, load, protobuf};
 use crate::kit::{Desk, MS, Sketch};
-use causet::pipeline::{Context, Data, Filter, Inputs, Scale, read_selected};
-use causet::statistics::mixed;
+use causet_pipeline::{Context, Data, Filter, Inputs, Scale, read_selected};
+use causet_report::statistics::mixed;
 use std::fs;
 use std::path::Path;
 

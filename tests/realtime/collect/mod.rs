@@ -279,16 +279,16 @@ fn contents(store: &Path) -> BTreeMap<String, Vec<u8>> {
 
 /// The ids of the spans that can be read from a damaged store, and whether the damage is reported.
 fn readable(store: &Path) -> (BTreeSet<u64>, bool) {
-    let data = causet::pipeline::read(&causet::pipeline::Inputs::new([store.to_str().unwrap()]), &Default::default());
+    let data = causet_pipeline::read(&causet_pipeline::Inputs::new([store.to_str().unwrap()]), &Default::default());
     let is_reported = !data.errors.is_empty() || data.inputs.iter().any(|input| !input.skipped.is_empty());
     (data.spans.iter().map(|span| span.id()).collect(), is_reported)
 }
 
 /// The ids of all spans in a store, as any verb reads it.
 fn stored(store: &Path) -> Vec<u64> {
-    let data = causet::pipeline::read(
-        &causet::pipeline::Inputs::new([store.to_str().unwrap()]),
-        &causet::pipeline::Context::default(),
+    let data = causet_pipeline::read(
+        &causet_pipeline::Inputs::new([store.to_str().unwrap()]),
+        &causet_pipeline::Context::default(),
     );
     assert!(data.errors.is_empty(), "{:?}", data.errors);
     let skipped: Vec<_> = data.inputs.iter().flat_map(|input| input.skipped.first()).collect();

@@ -2,10 +2,10 @@
 
 #![expect(clippy::disallowed_methods, reason = "simulated time needs an instant to start from")]
 
-use causet::collect::{CollectOptions, LiveTraces, Snapshot};
-use causet::outcome::RootCause;
-use causet::statistics::mixed;
-use causet::store::{NewSpan, SpanLog, StoreBuilder};
+use causet_collect::{CollectOptions, LiveTraces, Snapshot};
+use causet_report::outcome::RootCause;
+use causet_report::statistics::mixed;
+use causet_traces::store::{NewSpan, SpanLog, StoreBuilder};
 use std::time::{Duration, Instant};
 
 /// Times are milliseconds since the start.

@@ -4,9 +4,9 @@ use super::{Collector, PROTOBUF, TRACES, framed, post, request, stored};
 #[cfg(target_os = "linux")]
 use crate::kit::skip_without;
 use crate::kit::{Desk, until};
-use causet::collect::{Addresses, CollectOptions, Durability, Publish, StoreOptions, collect};
-use causet::pipeline::Context;
 use causet_checkers::verdict::CauseKind;
+use causet_collect::{Addresses, CollectOptions, Durability, Publish, StoreOptions, collect};
+use causet_pipeline::Context;
 use std::collections::{BTreeMap, BTreeSet};
 use std::fs;
 use std::path::{Path, PathBuf};
@@ -271,7 +271,7 @@ fn size(store: &Path) -> u64 {
 
 /// Leaves a segment for each of these requests, as a collector does that never gets to convert one.
 fn unconverted(store: &Path, requests: impl Iterator<Item = Vec<u8>>) {
-    use causet::formats::traces::otlp::segment::{FileKind, StoreName, append_record};
+    use causet_formats::traces::otlp::segment::{FileKind, StoreName, append_record};
     fs::create_dir_all(store).unwrap();
     for (time, request) in (1_700_000_000_000..).zip(requests) {
         let mut bytes = Vec::new();
@@ -331,14 +331,14 @@ fn small_files_are_merged_while_they_are_read_and_the_page_finds_their_traces() 
 
 #[test]
 fn the_copies_of_an_interrupted_merge_are_deleted_and_nothing_else() {
-    use causet::formats::traces::otlp::segment::{FileKind, StoreName};
+    use causet_formats::traces::otlp::segment::{FileKind, StoreName};
     let store = Desk::vacant("store");
     fs::create_dir_all(&store).unwrap();
 
     // The fourth file is merged from the two before it, and from others that are gone. The first has one span of its own.
     for (time, ids) in (1_700_000_000_000..).zip([10..=20, 31..=40, 41..=50, 11..=60, 61..=70]) {
-        let spans = causet::pipeline::read_bytes("request", &request(ids), &Default::default()).spans;
-        let content = causet::formats::traces::parquet::encode(&spans, time).unwrap();
+        let spans = causet_pipeline::read_bytes("request", &request(ids), &Default::default()).spans;
+        let content = causet_formats::traces::parquet::encode(&spans, time).unwrap();
         store.write(StoreName { time, kind: FileKind::Parquet }.file_name(), content);
     }
 

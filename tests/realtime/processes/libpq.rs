@@ -3,7 +3,7 @@
 use super::servers::{ENCODED_PASSWORD, PASSWORD, Postgres, certificate, free_port};
 use super::{finish, trial};
 use crate::kit::Desk;
-use causet::probe::{DatabaseUrl, ProbedDatabase};
+use causet_harness::probe::{DatabaseUrl, ProbedDatabase};
 use std::process::Command;
 use std::time::Duration;
 

@@ -2,7 +2,7 @@
 
 use crate::kit::why::{texts, violated};
 use crate::kit::{Desk, skip_without};
-use causet::outcome::WhyBasis;
+use causet_report::outcome::WhyBasis;
 
 #[test]
 fn a_run_of_real_processes_is_explained() {

@@ -4,8 +4,8 @@
 use crate::kit::races::{Span, search};
 use crate::provoke::application::Sql;
 use crate::provoke::{Database, Dialect};
-use causet::node::Random;
-use causet::outcome::Certainty;
+use causet_report::outcome::Certainty;
+use causet_systems::node::Random;
 use std::collections::BTreeMap;
 use std::hash::{DefaultHasher, Hash, Hasher};
 use std::sync::atomic::{AtomicU64, Ordering};

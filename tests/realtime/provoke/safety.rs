@@ -4,7 +4,7 @@ use super::application::{Application, Reply, Workers};
 use super::{Database, Dialect, Ending, Recorder, causet, twins};
 use crate::kit::until;
 use crate::signal;
-use causet::probe::DatabaseUrl;
+use causet_harness::probe::DatabaseUrl;
 use std::io::Write;
 
 #[test]

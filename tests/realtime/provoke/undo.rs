@@ -4,7 +4,7 @@ use super::application::{Application, Reply, Sql, Workers};
 use super::{Database, Dialect, Recorder};
 use crate::kit::{Draws, Random};
 use crate::processes::servers::program;
-use causet::probe::DatabaseUrl;
+use causet_harness::probe::DatabaseUrl;
 use std::collections::BTreeMap;
 use std::process::Command;
 use std::sync::{Arc, Mutex};

@@ -1,8 +1,8 @@
 //! Raft's servers lose their disks in seeded schedules that lose, repeat and reorder messages, and change the members.
 
-use causet::algorithms::common::{Ask, Datum, Request, Write};
-use causet::algorithms::raft::{Message, Record, Server};
-use causet::node::{
+use causet_systems::algorithms::common::{Ask, Datum, Request, Write};
+use causet_systems::algorithms::raft::{Message, Record, Server};
+use causet_systems::node::{
     Barrier, Cluster, Effect, Effects, Field, Hand, MILLISECOND, NodeId, NodeInput, Process, Random, Recovered, Setup,
     SpanToken, Timer, guarded,
 };

@@ -1,12 +1,12 @@
 //! The operation that a pipeline of `GET`s becomes in the cache, under the seeded faults of the simulator.
 
-use causet::algorithms;
-use causet::lab::{Experiment, JudgedBy, Judgement, judge};
-use causet::node::{ClientOperation, Draw, Performed, Response, Workload};
-use causet::outcome::Answer;
-use causet::sim::{Recording, Run, SECOND, simulate};
 use causet_checkers::Shrink;
 use causet_checkers::history::Value;
+use causet_lab::{Experiment, JudgedBy, Judgement, judge};
+use causet_report::outcome::Answer;
+use causet_systems::algorithms;
+use causet_systems::node::{ClientOperation, Draw, Performed, Response, Workload};
+use causet_systems::sim::{Recording, Run, SECOND, simulate};
 use std::collections::BTreeMap;
 
 const KEYS_OF_A_READ: usize = 6;

@@ -2,12 +2,12 @@
 
 use super::{Server, cluster, serve};
 use crate::kit::Desk;
-use causet::lab::{self, Experiment, JudgedBy, files};
-use causet::node::System;
-use causet::outcome::Answer;
-use causet::sim::{Recording, SECOND, simulate};
 use causet_checkers::Shrink;
-use causet_systems::algorithms::{self, raft};
+use causet_lab::{self as lab, Experiment, JudgedBy, files};
+use causet_report::outcome::Answer;
+use causet_systems::algorithms::{self, common::Kv, raft};
+use causet_systems::node::System;
+use causet_systems::sim::{Recording, SECOND, simulate};
 
 const SYSTEMS: [&str; 2] = ["raft", "cache"];
 
@@ -45,8 +45,9 @@ fn a_search_finds_the_torn_read_in_a_history() {
 }
 
 #[test]
-fn a_seed_gives_the_same_run_as_with_the_released_state_machine() {
-    let systems: [&'static dyn System; 2] = [&raft::SYSTEM, algorithms::by_id("raft").unwrap()];
+fn a_seed_gives_the_same_run_as_with_the_single_key_state_machine() {
+    static SINGLE_KEY: raft::Raft<Kv> = raft::system();
+    let systems: [&'static dyn System; 2] = [&SINGLE_KEY, &raft::SYSTEM];
     for seed in 0..crate::sized(8, 200) {
         let [released, extended] = systems.map(|system| {
             let experiment = Experiment { operations: 60, active_ns: SECOND, ..Experiment::hard(system, seed, None) };
@@ -54,13 +55,6 @@ fn a_seed_gives_the_same_run_as_with_the_released_state_machine() {
         });
         assert!(released == extended, "seed {seed}");
     }
-}
-
-#[test]
-fn the_library_lists_the_released_raft() {
-    let ids = |all: &[&dyn System]| all.iter().map(|system| system.about().entry.id).collect::<Vec<_>>();
-    assert_eq!(ids(causet::algorithms::ALL), ids(algorithms::ALL));
-    assert!(std::ptr::addr_eq(causet::algorithms::by_id("raft").unwrap(), &raw const raft::SYSTEM));
 }
 
 #[test]

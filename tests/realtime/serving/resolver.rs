@@ -2,12 +2,12 @@
 
 use super::{Client, Server, serve};
 use crate::kit::Desk;
-use causet::algorithms::{ResolvingKv, common::Datum};
-use causet::lab::{self, Experiment};
-use causet::node::Response;
-use causet::runtime::{self, ServeOptions, ServerNews};
-use causet::sim::{Recording, SECOND};
 use causet_checkers::Shrink;
+use causet_lab::{self as lab, Experiment};
+use causet_systems::algorithms::{ResolvingKv, common::Datum};
+use causet_systems::node::Response;
+use causet_systems::runtime::{self, ServeOptions, ServerNews};
+use causet_systems::sim::{Recording, SECOND};
 use std::io::BufReader;
 use std::net::{SocketAddr, TcpStream};
 use std::sync::{LazyLock, mpsc};

@@ -13,7 +13,7 @@ fn run(out: &Desk, arguments: &str) -> Ran {
 #[test]
 fn systems_keep_their_promises_under_tolerated_faults() {
     let systems =
-        causet::algorithms::ALL.iter().map(|system| system.about()).filter(|about| !about.promises.is_empty());
+        causet_systems::algorithms::ALL.iter().map(|system| system.about()).filter(|about| !about.promises.is_empty());
     let (count, seconds) = if crate::stride() == 1 { (usize::MAX, 20) } else { (1, 6) };
     for id in systems.take(count).map(|about| about.entry.id) {
         let workload = if id == "raft" { " --workload append" } else { "" };

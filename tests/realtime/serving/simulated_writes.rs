@@ -1,12 +1,12 @@
 //! Joined writes, and the options that real caches default to, under the seeded faults of the simulator.
 
-use causet::lab::{self, Experiment, JudgedBy, Judgement, judge};
-use causet::node::{ClientOperation, Draw, MILLISECOND, Performed, Response, Workload};
-use causet::outcome::Answer;
-use causet::sim::{Recording, SECOND, simulate};
 use causet_checkers::Shrink;
 use causet_checkers::history::Value;
+use causet_lab::{self as lab, Experiment, JudgedBy, Judgement, judge};
+use causet_report::outcome::Answer;
 use causet_systems::algorithms;
+use causet_systems::node::{ClientOperation, Draw, MILLISECOND, Performed, Response, Workload};
+use causet_systems::sim::{Recording, SECOND, simulate};
 
 static PIPELINES: Workload = Workload { id: "pipelines", summary: "runs of writes, and reads", next };
 

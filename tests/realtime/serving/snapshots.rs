@@ -2,8 +2,8 @@
 
 use super::{Server, serve};
 use crate::kit::{Desk, Random};
-use causet::algorithms::common::{Datum, Kv, StateMachine, Write};
-use causet::node::codec;
+use causet_systems::algorithms::common::{Datum, Kv, StateMachine, Write};
+use causet_systems::node::codec;
 use std::collections::BTreeMap;
 
 #[test]

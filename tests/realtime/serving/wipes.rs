@@ -1,15 +1,17 @@
 //! Servers of whole systems lose their disks, in seeded schedules with crashes and with lost, repeated and very late
 //! messages. Each run is checked like one of the simulator: its history, its invariants and its progress.
 
-use causet::algorithms::by_id;
-use causet::lab::judge;
-use causet::node::host::{ClockReading, DiskContents, DiskWrite, Environment, HALT, Host, HostInput, NewWrite, Parcel};
-use causet::node::record::{Incarnation, Recording};
-use causet::node::{
-    ClientOperation, Cluster, Draw, Field, MILLISECOND, NodeId, Note, Random, Response, Setup, System, Timer,
-};
 use causet_checkers::Shrink;
 use causet_checkers::history::Value;
+use causet_lab::judge;
+use causet_systems::algorithms::by_id;
+use causet_systems::node::host::{
+    ClockReading, DiskContents, DiskWrite, Environment, HALT, Host, HostInput, NewWrite, Parcel,
+};
+use causet_systems::node::record::{Incarnation, Recording};
+use causet_systems::node::{
+    ClientOperation, Cluster, Draw, Field, MILLISECOND, NodeId, Note, Random, Response, Setup, System, Timer,
+};
 use std::collections::{BTreeMap, BTreeSet};
 
 const FAULTS_END: u64 = 5000 * MILLISECOND;

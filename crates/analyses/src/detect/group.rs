@@ -63,6 +63,7 @@ pub(super) fn finding(
         exemplars,
         evidence,
         fingerprint: fingerprint(&[rule, service, operation]),
+        ..Finding::default()
     }
 }
 

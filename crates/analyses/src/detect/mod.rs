@@ -31,12 +31,11 @@ pub use unexamined::Unexamined;
 use crate::calls::{Account, Call, CallTable, Family, Identity, Operation};
 use crate::causal::CausalOutline;
 use crate::outcome::{ServerAccount, Severity, SpanRef};
-// Programs can define and call a `Detector`, so detectors give the released form.
 use crate::registry::Entry;
 use crate::store::{SpanStore, StoredSpan};
 use causet_checkers::budget::Stop;
 use causet_checkers::order::Sort;
-use causet_report::compat::Finding;
+use causet_report::outcome::Finding;
 use consensus::Cluster;
 use rayon::prelude::*;
 use serde::{Deserialize, Serialize};

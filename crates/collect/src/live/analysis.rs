@@ -5,7 +5,7 @@
 
 use causet_analyses::detect::Settings;
 use causet_analyses::root_cause::{self, FINDING};
-use causet_pipeline::{AnalyzeOptions, Context, Data, verbs};
+use causet_pipeline::{AnalyzeOptions, Context, Data};
 use causet_report::outcome::{Confidence, Report, RootCause, Severity};
 use std::collections::BTreeMap;
 use std::time::{Duration, Instant};
@@ -66,12 +66,12 @@ impl Analyst {
     }
 
     pub(super) fn analyze(&mut self, data: &Data, now: Instant) -> Option<Report> {
-        let searched = verbs::analyze(data, &self.search, &self.context).ok()?;
+        let searched = causet_pipeline::analyze(data, &self.search, &self.context).ok()?;
         if let Some(Reference { service, options, since }) = &self.reference {
             if searched.analysis.root_causes.iter().any(|cause| cause.service == *service && cause.onset_ns.is_some()) {
                 return Some(searched);
             }
-            let compared = verbs::analyze(data, options, &self.context).ok()?;
+            let compared = causet_pipeline::analyze(data, options, &self.context).ok()?;
             if now - *since < MAX_REFERENCE_AGE && likely(&compared).any(|cause| cause.service == *service) {
                 return Some(compared);
             }

@@ -4,7 +4,7 @@ use super::consistency::Consistency;
 use super::final_check::Undecided;
 use super::summary::CheckSummary;
 use crate::storage::tail::Tail;
-use causet_pipeline::{CheckOptions, CheckRequest, Context, Data, Moment};
+use causet_pipeline::{CheckOptions, Context, Data, Moment};
 use causet_report::outcome::{Answer, CheckResult, InputAccount, Report, Ruling};
 use causet_systems::node::Random;
 use causet_traces::extract::{Rule, rule_set};
@@ -226,8 +226,7 @@ fn check_store(property: &str, calls: &[Call], settled: Option<i64>) -> CheckRes
     let data = causet_report::filled!(Data { spans: spans(calls), traces: vec![InputAccount::default()] });
 
     let until = settled.map(|time| Moment::At(time.max(0) as u64 + 1));
-    let report =
-        causet_report::filled!(CheckRequest { until, ..options(property).into() }).judge(&data, &Context::default());
+    let report = causet_pipeline::check(&data, &CheckOptions { until, ..options(property) }, &Context::default());
     report.results[0].clone()
 }
 

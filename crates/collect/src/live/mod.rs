@@ -40,7 +40,7 @@ use traffic::{hash, sample};
 
 /// Receives violations and findings as they appear.
 #[doc(hidden)]
-pub type Announce = Arc<dyn Fn(&Report) + Send + Sync>;
+pub type Publish = Arc<dyn Fn(&Report) + Send + Sync>;
 
 /// How often operations are checked after new ones have arrived.
 const CHECK_PERIOD: Duration = Duration::from_millis(100);
@@ -110,7 +110,7 @@ impl Live {
         options: &CollectOptions,
         past: &Past,
         counters: &Arc<Counters>,
-        publish: &Announce,
+        publish: &Publish,
         latest: &Arc<Mutex<Snapshot>>,
         context: &Context,
     ) -> Self {
@@ -202,7 +202,7 @@ fn start_check(
     options: &CollectOptions,
     past: &Past,
     counters: &Arc<Counters>,
-    publish: &Announce,
+    publish: &Publish,
     context: &Context,
 ) -> (Worker, Arc<Mutex<CheckSummary>>) {
     let delay = options.delay;

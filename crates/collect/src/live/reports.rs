@@ -6,7 +6,7 @@ use causet_checkers::history::{History, Value};
 use causet_checkers::models::{self, ModelEntry};
 use causet_checkers::online::Reporter;
 use causet_checkers::verdict::Verdict;
-use causet_pipeline::{CheckOptions, CheckRequest, Context, Data, OperationOrder};
+use causet_pipeline::{CheckOptions, Context, Data, OperationOrder};
 use causet_report::outcome::{Answer, CheckResult, Circumstances, InputAccount, Report, Unknown};
 
 /// The kind of cause for a key that is valid so far, but no pass. Its check goes on.
@@ -41,7 +41,7 @@ impl Reporter for Reports {
         data.histories.push((0, history));
 
         // What was received is judged even if the collector is to stop.
-        let mut report = CheckRequest::from(self.0.clone()).judge(&data, &Context::default());
+        let mut report = causet_pipeline::check(&data, &self.0, &Context::default());
         for result in report.results.iter_mut().filter(|result| is_withheld && result.answer == Answer::Holds) {
             result.answer = Answer::Unknown;
             result.cause =

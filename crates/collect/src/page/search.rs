@@ -5,7 +5,7 @@ use crate::receive::protocol::Body;
 use causet_checkers::budget::Stop;
 use causet_checkers::verdict::CauseKind;
 use causet_pipeline::explorer::{Explorer, MIN_ID_DIGITS, Scope};
-use causet_pipeline::{CheckRequest, Context, Data, Inputs, TraceOrder, TraceSort};
+use causet_pipeline::{CheckOptions, Context, Data, Inputs, TraceOrder, TraceSort};
 use causet_render::search::{self, MAX_TRACES, SearchForm};
 use causet_report::outcome::ShownTrace;
 use hyper::body::Incoming;
@@ -230,8 +230,8 @@ fn analysis(explorer: &Explorer, reference: &[String], parameters: &Parameters) 
 
     let has_spans = report.inputs.iter().any(|input| input.spans > 0);
     if !has_spans && report.inputs.iter().any(|input| input.operations > 0) {
-        let request = causet_report::filled!(CheckRequest { follows_workload: true, ..CheckRequest::default() });
-        let checked = request.judge_each(&explorer.inputs, &explorer.context, |_| {});
+        let request = causet_report::filled!(CheckOptions { follows_workload: true, ..CheckOptions::default() });
+        let checked = causet_pipeline::check_each(&explorer.inputs, &request, &explorer.context, |_| {});
         report = explorer.concealed(Ok(checked), &explorer.context)?;
     }
     Ok(search::report(&parameters.form, &report))

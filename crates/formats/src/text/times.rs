@@ -98,7 +98,7 @@ pub(crate) fn instant(text: &str) -> Option<i64> {
     let (clock, zone) =
         (words.next()?.trim_start_matches(['T', 't']), words.next().map(|zone| zone.replace("UTC", "Z")));
     let text = format!("{}T{clock}{}", date.replace('/', "-"), zone.unwrap_or_default());
-    let local = || text.parse::<DateTime>().ok()?.to_zoned(TimeZone::UTC).ok().map(|zoned| zoned.timestamp());
+    let local = || text.parse::<DateTime>().ok()?.to_zoned_datetime(TimeZone::UTC).ok().map(|zoned| zoned.timestamp());
     text.parse::<Timestamp>().ok().or_else(local)?.as_nanosecond().try_into().ok()
 }
 

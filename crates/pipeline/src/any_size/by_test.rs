@@ -45,7 +45,7 @@ fn read(inputs: &Inputs, context: &Context, report: &mut Report) -> Result<TestR
         })?;
 
     data.note_histories(context);
-    report.append(data.new_report("diff"));
+    report.append(data.report("diff"));
     unseen.name_in(report);
     Ok(runs)
 }

@@ -9,7 +9,7 @@ use crate::inputs::read::{can_be_read_only_once, scan_places};
 use crate::traces::query::QueryTally;
 use crate::{
     AnalyzeOptions, Context, Data, Filter, Inputs, Limits, QueryOptions, Scale, TraceOrder, TracePrefix, TraceSort,
-    analyze_paths, query_inputs, read, read_selected, verbs,
+    analyze_paths, query_inputs, read, read_selected,
 };
 use causet_formats::input;
 use causet_formats::query::split_fields;
@@ -200,7 +200,7 @@ impl Explorer {
         let context = self.context.clone().searching(&mut options.filter, &self.inputs.paths);
 
         let report = match self.inputs.paths.is_empty() {
-            true => verbs::query(self.recent(), &options, &context),
+            true => crate::query(self.recent(), &options, &context).map_err(String::from),
             false => query_inputs(&self.inputs, &options, self.scale(), &|_| {}, &context),
         };
         self.concealed(report, &context)
@@ -239,7 +239,7 @@ impl Explorer {
 
     fn waterfall(&self, data: &Data, options: &AnalyzeOptions) -> Result<Report, String> {
         let context = self.context.with_exhibits();
-        self.concealed(verbs::analyze(data, options, &context), &context)
+        self.concealed(crate::analyze(data, options, &context).map_err(String::from), &context)
     }
 
     /// The overview, findings and causes of the traces in the scope, compared with those in the paths of `reference`, if any.
@@ -248,7 +248,7 @@ impl Explorer {
         let options = AnalyzeOptions { filter: scope.filter.clone(), search: true, ..AnalyzeOptions::default() };
 
         let report = match self.inputs.paths.is_empty() {
-            true => verbs::analyze(self.recent(), &options, &context),
+            true => crate::analyze(self.recent(), &options, &context).map_err(String::from),
             false => analyze_paths(&self.inputs, reference, &options, &|_| {}, &context),
         };
         self.concealed(report, &context)

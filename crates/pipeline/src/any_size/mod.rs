@@ -16,7 +16,7 @@ use super::inputs::pushdown::Catalog;
 use super::inputs::spill::{Demand, within_memory};
 use super::{
     AnalyzeOptions, Context, Data, DiffOptions, Filter, Inputs, Scale, analyze_in_partitions, convert_in_pieces,
-    diff_in_partitions, fits, read, read_if_fitting, read_selected, verbs,
+    diff_in_partitions, fits, read, read_if_fitting, read_selected,
 };
 use causet_formats::Format;
 use causet_report::outcome::{Report, Unknown};
@@ -86,8 +86,8 @@ pub fn analyze_paths(
 
         let mut data = selected.unwrap_or_else(|| read_selected(inputs, &options.filter, true, scale, context));
         if reference.is_empty() {
-            known(data.new_report("analyze"));
-            return verbs::analyze(&data, &options, context);
+            known(data.report("analyze"));
+            return Ok(crate::analyze(&data, &options, context)?);
         }
 
         let read = read(&normal, &context.clone().searching(&mut reference_filter.clone(), reference));
@@ -95,8 +95,8 @@ pub fn analyze_paths(
             return Err(format!("--reference: no span in {}", reference.join(", ")));
         }
         data.errors.extend(read.errors);
-        known(data.new_report("analyze"));
-        crate::traces::analyze::analyze_against(&data, read.spans, options.clone(), context)
+        known(data.report("analyze"));
+        Ok(crate::traces::analyze::analyze_against(&data, read.spans, options.clone(), context)?)
     })
 }
 
@@ -131,7 +131,7 @@ pub fn diff_paths(
             known(account.clone());
             all.push(data);
         }
-        verbs::diff(&all.iter().collect::<Vec<_>>(), options, context)
+        crate::diff_selected(&all.iter().collect::<Vec<_>>(), options, context)
     })?;
 
     // With `--where failed`, an empty base means that all failures are new. `--allow-empty` must not pass that.

@@ -21,7 +21,7 @@ pub fn races(inputs: &Inputs, options: &RaceOptions, context: &Context) -> Repor
     let (recording, mut report, spans) = match recorded {
         Ok(((recording, unseen), data)) => {
             data.note_histories(context);
-            let mut report = data.new_report("races");
+            let mut report = data.report("races");
             unseen.name_in(&mut report);
             // A page shows the traces of the races.
             (recording, report, context.has_page().then_some(data.spans))

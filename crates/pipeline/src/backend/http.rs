@@ -314,6 +314,6 @@ fn retry_after(headers: &HeaderMap) -> Option<Duration> {
     let text = headers.get(RETRY_AFTER)?.to_str().ok()?.trim();
     text.parse().ok().map(Duration::from_secs).or_else(|| {
         let date = jiff::fmt::rfc2822::DateTimeParser::new().parse_timestamp(text).ok()?;
-        SystemTime::from(date).duration_since(SystemTime::now()).ok()
+        SystemTime::try_from(date).ok()?.duration_since(SystemTime::now()).ok()
     })
 }

@@ -5,7 +5,7 @@ use super::faults;
 use super::merge::{SingleClients, runs_backwards};
 use super::promises::{levels_of, with_promises_of};
 use super::redact::redacted;
-use super::request::{CheckOptions, CheckRequest, Source, known_as};
+use super::request::{CheckOptions, Source, known_as};
 use super::results::{STRONGEST, add_hidden_anomalies, explain, has_nothing_for, judge};
 use super::silence::SilenceCheck;
 use super::suggest::renamed;
@@ -21,7 +21,7 @@ use causet_checkers::order::Sort;
 use causet_checkers::{Clocks, Prepared, Query, prepare, properties};
 use causet_formats::{input, json_value};
 use causet_gate::config::FailOn;
-use causet_platform::external::ModelSession;
+use causet_platform::external::{ModelProgram, ModelSession};
 use causet_report::outcome::{
     Answer, CheckResult, Circumstances, InputAccount, InputError, RemarkKind, Report, Unknown, UnreadField,
 };
@@ -32,104 +32,98 @@ use std::path::Path;
 pub(crate) const RUNS_BACKWARDS: &str =
     "times run backwards, but the lines are the order of the events; if logs were concatenated, use --order time";
 
-impl CheckRequest {
-    /// Checks each history, and the operations of all traces together.
-    #[doc(hidden)]
-    pub fn judge(&self, data: &Data, context: &Context) -> Report {
-        let mut report = data.new_report("check");
-        for (input, history) in &data.histories {
-            if self.since.or(self.until).is_some() {
-                let message = "--since and --until select a period of traces, but this is a history".to_owned();
-                report.errors.push(InputError { path: data.inputs[*input].path.clone(), position: None, message });
-                continue;
-            }
-            self.history(history, data.merged.as_ref().unwrap_or(&data.inputs[*input]), data, context, &mut report);
+/// Checks each history, and the operations of all traces together.
+pub fn check(data: &Data, options: &CheckOptions, context: &Context) -> Report {
+    let mut report = data.report("check");
+    for (input, history) in &data.histories {
+        if options.since.or(options.until).is_some() {
+            let message = "--since and --until select a period of traces, but this is a history".to_owned();
+            report.errors.push(InputError { path: data.inputs[*input].path.clone(), position: None, message });
+            continue;
         }
-        let others = self.without_traces_of_runs(data);
-        let unchecked = others.as_ref().unwrap_or(data);
-        if !unchecked.traces.is_empty() {
-            let data = unchecked;
-            let named = |name: &dyn Fn(&str) -> String| {
-                data.traces.iter().map(|traces| name(&traces.path)).collect::<Vec<_>>().join(", ")
-            };
-            let traces = Source {
-                input: &named(&str::to_owned),
-                known_as: &named(&|path| known_as(&self.options.folder, path)),
-                lost: data.traces.iter().find_map(InputAccount::lost),
-                surroundings: Surroundings {
-                    is_always: self.always_explains,
-                    only_traces: data
-                        .traces
-                        .first()
-                        .filter(|_| data.traces.len() == 1)
-                        .map(|only| Path::new(&only.path)),
-                    ..Surroundings::default()
-                },
-                program: self.program.as_ref(),
-                witness: self.witness.as_deref(),
-                seeks_all_anomalies: self.seeks_all_anomalies,
-                ..Source::default()
-            };
-            let recorded = match &data.traces[..] {
-                [only] => self.of_recorded_run(&only.path, &mut report),
-                several => {
-                    for file in several {
-                        super::recorded_run::note_recorded_run(&file.path, traces.input, &mut report);
-                    }
-                    None
+        options.history(history, data.merged.as_ref().unwrap_or(&data.inputs[*input]), data, context, &mut report);
+    }
+    let others = options.without_traces_of_runs(data);
+    let unchecked = others.as_ref().unwrap_or(data);
+    if !unchecked.traces.is_empty() {
+        let data = unchecked;
+        let named = |name: &dyn Fn(&str) -> String| {
+            data.traces.iter().map(|traces| name(&traces.path)).collect::<Vec<_>>().join(", ")
+        };
+        let traces = Source {
+            input: &named(&str::to_owned),
+            known_as: &named(&|path| known_as(&options.folder, path)),
+            lost: data.traces.iter().find_map(InputAccount::lost),
+            surroundings: Surroundings {
+                is_always: options.always_explains,
+                only_traces: data.traces.first().filter(|_| data.traces.len() == 1).map(|only| Path::new(&only.path)),
+                ..Surroundings::default()
+            },
+            program: options.program.as_ref(),
+            witness: options.witness.as_deref(),
+            seeks_all_anomalies: options.seeks_all_anomalies,
+            ..Source::default()
+        };
+        let recorded = match &data.traces[..] {
+            [only] => options.of_recorded_run(&only.path, &mut report),
+            several => {
+                for file in several {
+                    super::recorded_run::note_recorded_run(&file.path, traces.input, &mut report);
                 }
-            };
-            let run = recorded.as_ref().and_then(|_| super::recorded_run::run_of(&data.traces[0].path));
-            let lacks_promises = data.spans.key("causet.op.promise").is_none() && self.options.model.is_none();
-            if self.follows_workload && lacks_promises && run.as_ref().and_then(levels_of).is_some() {
-                let text = "only the history of this run has its levels; give --property to check its traces";
-                report.remark(traces.input, RemarkKind::Assumption, [text.to_owned()]);
-            } else {
-                let traces = Source {
-                    start_is_known: recorded.is_some() && self.since.is_none(),
-                    follows_promises: recorded.as_ref().unwrap_or(self).follows_workload,
-                    period: self.period_in(&data.spans),
-                    run,
-                    ..traces
-                };
-                recorded.as_ref().unwrap_or(self).options.spans(&data.spans, traces, context, &mut report);
+                None
             }
+        };
+        let run = recorded.as_ref().and_then(|_| super::recorded_run::run_of(&data.traces[0].path));
+        let lacks_promises = data.spans.key("causet.op.promise").is_none() && options.model.is_none();
+        if options.follows_workload && lacks_promises && run.as_ref().and_then(levels_of).is_some() {
+            let text = "only the history of this run has its levels; give --property to check its traces";
+            report.remark(traces.input, RemarkKind::Assumption, [text.to_owned()]);
+        } else {
+            let traces = Source {
+                start_is_known: recorded.is_some() && options.since.is_none(),
+                follows_promises: recorded.as_ref().unwrap_or(options).follows_workload,
+                period: options.period_in(&data.spans),
+                run,
+                ..traces
+            };
+            recorded.as_ref().unwrap_or(options).spans(&data.spans, traces, context, &mut report);
         }
-        if context.stopped().is_none() {
-            faults::note(&mut report, context);
-        }
-        context.exhibit_traces(&data.spans, &report);
-        report
     }
-
-    /// Reads and checks one input after the other, so that only one is in memory. Rotated files count as one input. `done`
-    /// receives a report with the errors in the paths, and then the report of each input.
-    #[doc(hidden)]
-    pub fn judge_each(&self, inputs: &Inputs, context: &Context, mut done: impl FnMut(&Report)) -> Report {
-        let (places, errors) = input::expand(&inputs.paths, &inputs.ignore, &|| context.stopped().is_none());
-        let mut report = Report { errors, ..Report::new("check") };
-        done(&report);
-        let last = self.check_places(&places, inputs, context, |part| {
-            done(&part);
-            report.append(part);
-        });
-        // Freeing a long history takes a tenth of the time, which the report need not wait for.
-        rayon::spawn(move || drop(last));
-
-        // If the limit was reached before the format of any input was recognized, no result has it as its cause.
-        // A limit that only kept the keys of the last input from being checked together has cost no verdict.
-        let is_complete = report.results.last().is_some_and(|last| {
-            last.is_per_key()
-                && report.inputs.len() >= places.len()
-                && (context.reading().merges || report.inputs.last().is_some_and(|input| input.path == last.input))
-        });
-        if !is_complete && report.results.iter().all(|result| result.answer != Answer::Unknown) {
-            report.cause = context.stopped().or(report.cause.take());
-        }
-        deny_untested(&mut report, context);
-        report
+    if context.stopped().is_none() {
+        faults::note(&mut report, context);
     }
+    context.exhibit_traces(&data.spans, &report);
+    report
+}
 
+/// Reads and checks one input after the other, so that only one is in memory. Rotated files count as one input. `done`
+/// receives a report with the errors in the paths, and then the report of each input.
+pub fn check_each(inputs: &Inputs, options: &CheckOptions, context: &Context, mut done: impl FnMut(&Report)) -> Report {
+    let (places, errors) = input::expand(&inputs.paths, &inputs.ignore, &|| context.stopped().is_none());
+    let mut report = Report { errors, ..Report::new("check") };
+    done(&report);
+    let last = options.check_places(&places, inputs, context, |part| {
+        done(&part);
+        report.append(part);
+    });
+    // Freeing a long history takes a tenth of the time, which the report need not wait for.
+    rayon::spawn(move || drop(last));
+
+    // If the limit was reached before the format of any input was recognized, no result has it as its cause.
+    // A limit that only kept the keys of the last input from being checked together has cost no verdict.
+    let is_complete = report.results.last().is_some_and(|last| {
+        last.is_per_key()
+            && report.inputs.len() >= places.len()
+            && (context.reading().merges || report.inputs.last().is_some_and(|input| input.path == last.input))
+    });
+    if !is_complete && report.results.iter().all(|result| result.answer != Answer::Unknown) {
+        report.cause = context.stopped().or(report.cause.take());
+    }
+    deny_untested(&mut report, context);
+    report
+}
+
+impl CheckOptions {
     /// Reads and checks the files of one stream after the other. Returns the data of the last file, unless it continues others.
     pub(crate) fn check_places(
         &self,
@@ -146,7 +140,7 @@ impl CheckRequest {
         for (at, data) in read_streams(places, how, context).enumerate() {
             let progress = if places.len() > 1 { Done::Items(at as u64, places.len() as u64) } else { Done::Begun };
             context.at("checking", progress);
-            let mut report = request.judge(&data, context);
+            let mut report = crate::check(&data, &request, context);
             for (input, history) in data.histories.iter().filter(|_| data.merged.is_none()) {
                 let warning = Vec::from_iter(clients.warning(history));
                 report.add_caveats(&data.inputs[*input].path, RemarkKind::Warning, warning);
@@ -179,13 +173,10 @@ impl CheckRequest {
         let declared = run.as_ref().filter(|_| is_built_in).and_then(|run| with_promises_of(run, history));
         let history = declared.as_ref().unwrap_or(history);
 
-        let restated = is_built_in.then(|| request.options.restated(history, &input.path, report)).flatten();
-        let (history, options) =
-            restated.as_ref().map_or((history, &request.options), |(history, options)| (history, options));
-        let (renamed, assumption) = (is_built_in && !history.has_commands())
-            .then(|| renamed(history, self.options.model.as_deref()))
-            .flatten()
-            .unzip();
+        let restated = is_built_in.then(|| request.restated(history, &input.path, report)).flatten();
+        let (history, options) = restated.as_ref().map_or((history, request), |(history, options)| (history, options));
+        let (renamed, assumption) =
+            (is_built_in && !history.has_commands()).then(|| renamed(history, self.model.as_deref())).flatten().unzip();
         let history = renamed.as_ref().unwrap_or(history);
         report.remark(&input.path, RemarkKind::Assumption, assumption);
 
@@ -237,17 +228,18 @@ impl CheckRequest {
         };
         options.each_promise(history, &source, context, report);
     }
-}
 
-impl CheckOptions {
-    /// Checks ids, options and values, independently of any history.
+    /// Checks ids, options, values and paths, independently of any history. It runs no model.
     ///
     /// # Errors
     /// What is wrong, and which ids or options exist.
     pub fn validate(&self) -> Result<(), String> {
+        self.program.iter().try_for_each(ModelProgram::validate)?;
+
         // The model can't be inferred without operations.
-        let model = self.model.as_deref().or(Some("register"));
-        let options = if self.model.is_some() { &self.model_options[..] } else { &[] };
+        let built_in = if self.program.is_some() { None } else { self.model.as_deref() };
+        let model = built_in.or(Some("register"));
+        let options = if built_in.is_some() { &self.model_options[..] } else { &[] };
         let (history, query) = (History::default(), Query { model, options, ..Query::default() });
         let prepared = prepare(&history, &query).map_err(|error| error.to_string())?;
         self.properties
@@ -362,8 +354,8 @@ impl CheckOptions {
             }
             let is_judged = context.stopped().is_none() && unchecked(property).is_none();
             if let Some(Ok(prepared)) = prepared.as_ref().filter(|_| is_judged) {
-                report.add_caveats(source.input, RemarkKind::Assumption, prepared.assumed());
-                report.add_caveats(source.input, RemarkKind::Warning, prepared.warned(property));
+                report.add_caveats(source.input, RemarkKind::Assumption, prepared.assumptions());
+                report.add_caveats(source.input, RemarkKind::Warning, prepared.warnings(property));
                 if property == "linearizable" && history.has_commands() {
                     self.name_retries(prepared, history, source, report);
                 }

@@ -1,7 +1,7 @@
 //! A run is checked once. Its traces have the operations of its history again, so they only explain it.
 
 use super::faults::{TRACES_FILE, is_of_run};
-use super::request::{CheckRequest, absolute};
+use super::request::{CheckOptions, absolute};
 use crate::{Data, OperationOrder};
 use causet_formats::input::InputPlace;
 use causet_harness::runner::{HISTORY_FILE, MANIFEST_FILE};
@@ -16,11 +16,11 @@ impl Data {
     }
 }
 
-impl CheckRequest {
+impl CheckOptions {
     /// Those of some files that are the traces of a run whose history is among them. Rules and an order from spans are about
     /// the traces, though.
     fn repetitions<'a>(&self, files: &[&'a Path], exists: &dyn Fn(&Path) -> bool) -> BTreeSet<&'a Path> {
-        let needs_spans = !self.options.rules.is_empty() || !matches!(self.options.order, OperationOrder::Times(_));
+        let needs_spans = !self.rules.is_empty() || !matches!(self.order, OperationOrder::Times(_));
         let folder_of = |path: &Path, name| path.parent().filter(|_| is_of_run(path, name, exists)).map(absolute);
         let runs: BTreeSet<PathBuf> = files.iter().filter_map(|path| folder_of(path, HISTORY_FILE)).collect();
         let repeats =

@@ -2,7 +2,7 @@
 
 use super::request::{CheckOptions, Source};
 use super::unread::obstacle;
-use crate::{CheckRequest, Context};
+use crate::Context;
 use causet_checkers::budget::Budget;
 use causet_checkers::explain::words;
 use causet_checkers::history::History;
@@ -17,22 +17,12 @@ pub(crate) const ADVICE: &str = "for a rule of your own, give --model FILE.py (d
 /// The most operations that an error names.
 const MAX_NAMED: usize = 8;
 
-impl CheckRequest {
+impl CheckOptions {
     /// The same request for a model in another process, which is then run.
     #[must_use]
     pub fn with_program(mut self, program: ModelProgram) -> Self {
-        self.options.model = Some(program.name());
+        self.model = Some(program.name());
         Self { program: Some(program), follows_workload: false, ..self }
-    }
-
-    /// Checks ids, options and paths, independently of any history. It runs no model.
-    ///
-    /// # Errors
-    /// What is wrong.
-    pub fn validate(&self) -> Result<(), String> {
-        let Some(program) = &self.program else { return self.options.validate() };
-        program.validate()?;
-        CheckOptions { model: None, ..self.options.clone() }.validate()
     }
 
     /// The context in which the histories of this request are read.

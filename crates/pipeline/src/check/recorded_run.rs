@@ -2,7 +2,7 @@
 
 use super::acknowledgments;
 use super::request::known_as;
-use crate::{CheckOptions, CheckRequest};
+use crate::CheckOptions;
 use causet_checkers::history::{History, Value};
 use causet_checkers::models;
 use causet_formats::json_value;
@@ -33,25 +33,25 @@ impl CheckOptions {
     }
 }
 
-impl CheckRequest {
+impl CheckOptions {
     /// The request for a file that `causet run` or `causet probe` has written: what the user left open is as in that run.
     /// If that run was inconclusive, so is the report.
     pub(crate) fn of_recorded_run(&self, input: &str, report: &mut Report) -> Option<Self> {
         let run = note_recorded_run(input, input, report)?;
         if let Some(description) = &run.early_acknowledgment {
-            self.options.add_violated_invariant(input, acknowledgments::PROPERTY, description, report);
+            self.add_violated_invariant(input, acknowledgments::PROPERTY, description, report);
         }
         if let Some(description) = &run.failed_recovery {
-            self.options.add_violated_invariant(input, RECOVERS, description, report);
+            self.add_violated_invariant(input, RECOVERS, description, report);
         }
         let mut request = self.clone();
-        request.options.model = request.options.model.or_else(|| run.model.clone());
+        request.model = request.model.or_else(|| run.model.clone());
         let id = |model: Option<&str>| model.map(|id| models::find(id).map_or(id, |entry| entry.id).to_owned());
-        let is_same_model = id(request.options.model.as_deref()) == id(run.model.as_deref());
+        let is_same_model = id(request.model.as_deref()) == id(run.model.as_deref());
         for (name, text) in run.model_options.iter().filter(|_| is_same_model) {
-            if self.options.model_options.iter().all(|(given, _)| given != name) {
+            if self.model_options.iter().all(|(given, _)| given != name) {
                 let value = json_value(text).unwrap_or_else(|| Value::str(text));
-                request.options.model_options.push((name.clone(), value));
+                request.model_options.push((name.clone(), value));
                 report.remark(input, RemarkKind::Assumption, [format!("--model-option {name}={text}, as in the run")]);
             }
         }
@@ -59,7 +59,7 @@ impl CheckRequest {
             let text =
                 format!("a run of the workload {}, to be checked for {}", run.workload, run.properties.join(" and "));
             report.remark(input, RemarkKind::Assumption, [text]);
-            request.options.properties = run.properties;
+            request.properties = run.properties;
             request.follows_workload = false;
         }
         Some(request)

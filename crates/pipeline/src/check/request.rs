@@ -45,34 +45,23 @@ pub struct CheckOptions {
     pub name: String,
     /// The folder to which inputs in fingerprints are relative.
     pub folder: PathBuf,
-}
-
-/// A check with all its options. [`CheckOptions`] can't get another field without breaking programs that construct it, so
-/// further options go here.
-#[derive(Clone, Debug, Default)]
-#[non_exhaustive]
-pub struct CheckRequest {
-    /// The model, the properties and the limits.
-    pub options: CheckOptions,
-    /// Whether what a workload promises replaces `options.properties`: for the folder of a Jepsen or Maelstrom run, for
+    /// Whether what a workload promises replaces `properties`: for the folder of a Jepsen or Maelstrom run, for
     /// operations that only one workload has, and for operations that declare their promise.
     pub follows_workload: bool,
     /// Whether violations are explained also if there are neither traces nor a journal of messages.
     pub always_explains: bool,
     /// Further files, folders and globs whose traces may explain a violation. They are read only if there is one.
     pub traces: Vec<String>,
-    /// The period of traces that is checked.
-    #[doc(hidden)]
+    /// The start of the period of traces that is checked.
     pub since: Option<Moment>,
-    #[doc(hidden)]
+    /// The end of that period.
     pub until: Option<Moment>,
-    /// See [`CheckRequest::with_program`].
-    #[doc(hidden)]
+    /// The model, if it is in another process; see [`CheckOptions::with_program`].
     pub program: Option<ModelProgram>,
-    #[doc(hidden)]
+    /// Takes the linearization, if one is asked for.
     pub witness: Option<Arc<WitnessFile>>,
     /// Whether to look past the first violation of a key, because its anomaly may be accepted.
-    pub(crate) seeks_all_anomalies: bool,
+    pub seeks_all_anomalies: bool,
 }
 
 #[derive(Clone, Default)]
@@ -96,7 +85,7 @@ pub(crate) struct Source<'a> {
     pub period: Period,
     /// The losses that neither the spans nor their store show.
     pub losses: &'a [Loss],
-    /// See [`CheckRequest::seeks_all_anomalies`].
+    /// See [`CheckOptions::seeks_all_anomalies`].
     pub seeks_all_anomalies: bool,
     /// Why operations may be missing, if so.
     pub lost: Option<String>,
@@ -132,19 +121,13 @@ pub(crate) fn known_as(folder: &Path, input: &str) -> String {
     if input == "-" { input.to_owned() } else { path_from(folder, &absolute(Path::new(input))) }
 }
 
-impl CheckRequest {
+impl CheckOptions {
     pub(super) fn period_in(&self, spans: &SpanStore) -> Period {
         let time = |moment: Moment| {
             let latest = spans.iter().map(|span| span.start()).max().unwrap_or(0);
             i64::try_from(moment.counted_from(latest)).unwrap_or(i64::MAX)
         };
         Period { since: self.since.map(time), until: self.until.map(time) }
-    }
-}
-
-impl From<CheckOptions> for CheckRequest {
-    fn from(options: CheckOptions) -> Self {
-        Self { options, ..Self::default() }
     }
 }
 
@@ -165,6 +148,14 @@ impl Default for CheckOptions {
             fail_on: FailOn::Unknown,
             name: String::new(),
             folder: absolute(Path::new("")),
+            follows_workload: false,
+            always_explains: false,
+            traces: Vec::new(),
+            since: None,
+            until: None,
+            program: None,
+            witness: None,
+            seeks_all_anomalies: false,
         }
     }
 }

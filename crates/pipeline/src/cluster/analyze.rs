@@ -20,7 +20,7 @@ pub fn analyze_in_partitions(
     in_partitions(Job::new(options, (inputs, reference)), (scale, folder), context)
 }
 
-/// As [`diff`](crate::verbs::diff), if the inputs do not fit into memory together. Without a `base`, the options divide the head.
+/// As [`diff`](crate::diff), if the inputs do not fit into memory together. Without a `base`, the options divide the head.
 /// The temporary files are in the folder of `spill`.
 #[doc(hidden)]
 pub fn diff_in_partitions(

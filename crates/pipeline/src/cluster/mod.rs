@@ -22,7 +22,7 @@ pub use histories::check;
 pub(super) use partitions::Partitions;
 pub use traces::analyze;
 
-use super::{AnalyzeOptions, CheckRequest, Context, Inputs};
+use super::{AnalyzeOptions, CheckOptions, Context, Inputs};
 use base64::Engine as _;
 use base64::engine::general_purpose::STANDARD;
 use serde::de::DeserializeOwned;
@@ -94,7 +94,7 @@ pub struct Output {
 /// The options of a task, which must be those of the driver.
 #[doc(hidden)]
 pub enum Worker<'a> {
-    Check(&'a CheckRequest),
+    Check(&'a CheckOptions),
     Analyze(&'a AnalyzeOptions),
 }
 

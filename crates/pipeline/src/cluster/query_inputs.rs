@@ -80,15 +80,15 @@ fn query_at(
         let folder = std::env::temp_dir();
         if let Some(partitions) = catalog.partitions(how, &folder) {
             let mut tally = QueryTally::new(options)?;
-            let add = |spans: &SpanStore| tally.add(spans, scale.exact_durations, context);
+            let add = |spans: &SpanStore| Ok(tally.add(spans, scale.exact_durations, context)?);
             let (partitions, mut data) = super::Partitions::new((&catalog, partitions), how, &folder, None)?;
             partitions.each((inputs, context), &mut data.inputs, add)?;
-            return tally.finish(&data, scale.exact_durations, context);
+            return Ok(tally.finish(&data, scale.exact_durations, context)?);
         }
         break catalog.read_whole(inputs, context);
     };
-    known(data.new_report("query"));
-    query(&data, options, context)
+    known(data.report("query"));
+    Ok(query(&data, options, context)?)
 }
 
 /// `None` if batches do not suit the files. An error is the position of a file that is damaged, or has changed.
@@ -134,8 +134,8 @@ fn in_batches(
             }
         };
         spans.set_synopsis(&synopsis);
-        if let Err(message) = tally.add(&spans, scale.exact_durations, context) {
-            return Ok(Some(Err(message)));
+        if let Err(error) = tally.add(&spans, scale.exact_durations, context) {
+            return Ok(Some(Err(error.into())));
         }
     }
     if let Some(list) = tally.list.as_mut().filter(|_| options.traces.is_some()) {
@@ -148,7 +148,7 @@ fn in_batches(
         data.inputs.iter_mut().filter(|input| input.path == name).for_each(|input| input.ignored.duplicates += count);
         context.note(&format!("{name}: {count} spans are duplicates of earlier ones and count once"));
     }
-    Ok(Some(tally.finish(&data, scale.exact_durations, context)))
+    Ok(Some(tally.finish(&data, scale.exact_durations, context).map_err(String::from)))
 }
 
 /// Reads the listed traces whole. Outlines show neither which span is the root, nor whether its name has a private value.

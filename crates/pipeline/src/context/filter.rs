@@ -125,8 +125,9 @@ impl FromStr for Moment {
             return Ok(Self::Before(TIMES_OF_DAY.start + time.as_nanosecond() as u64));
         }
 
-        let utc =
-            |time: jiff::civil::DateTime| time.to_zoned(jiff::tz::TimeZone::UTC).ok().map(|time| time.timestamp());
+        let utc = |time: jiff::civil::DateTime| {
+            time.to_zoned_datetime(jiff::tz::TimeZone::UTC).ok().map(|time| time.timestamp())
+        };
         let timestamp = text.parse::<jiff::Timestamp>().ok().or_else(|| text.parse().ok().and_then(utc));
         let nanos = timestamp.and_then(|time| u64::try_from(time.as_nanosecond()).ok());
         nanos.map(Self::At).ok_or_else(|| {

@@ -1,7 +1,7 @@
 //! Keeps the baselines and suppressions of 0.1.1 valid. Some of its detectors named a span inside a process, where they now name
 //! the span with which the request entered it. And it could blame a visit for the error of its call, where the call is named now.
 
-use causet_report::compat::Finding;
+use causet_report::outcome::Finding;
 use causet_report::outcome::{SpanRef, fingerprint};
 use causet_traces::calls::Family;
 use causet_traces::store::{SpanKind, SpanStore, StoredSpan};

@@ -21,7 +21,7 @@ use super::cluster::Partitions;
 use super::inputs::pushdown::{Catalog, Scale};
 use super::inputs::read::{read_places, scan_places};
 use super::inputs::spill::{Demand, within_memory};
-use super::{CheckRequest, Context, Data, Inputs};
+use super::{CheckOptions, Context, Data, Inputs};
 use causet_checkers::history::History;
 use causet_formats::input::{self, InputPlace};
 use causet_gate::config::DataKind;
@@ -39,6 +39,12 @@ use toml::Spanned;
 const AMONG_TRACES: &str =
     "a history among the inputs of [traces] is not checked; name it in the inputs of a [[check]]";
 
+/// Runs the checks and expectations of a `causet.toml`. If `inputs` has paths, they replace the inputs of the configuration; of
+/// its other fields, only `strict` and `ignore` are used.
+pub fn gate(plan: &Plan, inputs: &Inputs, context: &Context) -> Report {
+    plan.run_at(inputs, (Scale::of(context), &std::env::temp_dir()), context)
+}
+
 impl Plan {
     /// The inputs of all sections, as they are written.
     pub fn inputs(&self) -> Vec<String> {
@@ -47,21 +53,17 @@ impl Plan {
         config.traces.inputs.iter().chain(of_checks).map(|input| input.as_ref().clone()).collect()
     }
 
-    /// Runs the plan. If `inputs` has paths, they replace the inputs of the configuration; of its other fields, only
-    /// `strict` and `ignore` are used.
-    pub fn run(&self, inputs: &Inputs, context: &Context) -> Report {
-        self.run_at(inputs, (Scale::of(context), &std::env::temp_dir()), context)
-    }
-
-    /// The same with the sizes at which traces go to partitions, and the folder for these.
+    /// Runs the plan with these sizes at which traces go to partitions, and this directory for them.
     #[doc(hidden)]
     pub fn run_at(&self, inputs: &Inputs, spill: (Scale, &Path), context: &Context) -> Report {
         let (scale, folder) = spill;
-        within_memory(Demand::Analysis, scale, context, |scale, context| gate(self, inputs, (scale, folder), context))
+        within_memory(Demand::Analysis, scale, context, |scale, context| {
+            run_once(self, inputs, (scale, folder), context)
+        })
     }
 }
 
-fn gate(plan: &Plan, inputs: &Inputs, spill: (Scale, &Path), context: &Context) -> Report {
+fn run_once(plan: &Plan, inputs: &Inputs, spill: (Scale, &Path), context: &Context) -> Report {
     let config = plan.loaded.path.display().to_string();
     let mut report = Report { fail_on: plan.fail_on, ..Report::new("gate") };
     report.gate = Some(Gate { config, ..Gate::default() });
@@ -269,13 +271,13 @@ impl Run<'_> {
             }));
             let traces =
                 config.traces.inputs.iter().map(|input| beside(plan.loaded.folder(), input.as_ref())).collect();
-            let request = CheckRequest { traces, ..request.clone() };
+            let request = CheckOptions { traces, ..request.clone() };
             let report = &mut self.report;
             let before = report.results.len() + report.errors.len();
             request.check_places(&places, &how, context, |part| report.append(part));
             let checked = report.results.len() + report.errors.len() > before;
             if !places.is_empty() && !checked && context.stopped().is_none() {
-                let message = format!("{}: {} files, all of them ignored", request.options.name, places.len());
+                let message = format!("{}: {} files, all of them ignored", request.name, places.len());
                 self.gap(Answer::Empty, self.config(), message);
             }
         }
@@ -347,7 +349,7 @@ impl Run<'_> {
         let mut groups = [built_in, own].into_iter().filter(|requests| !requests.is_empty());
         let first = groups.next().unwrap_or_default();
         let inputs = self.inputs;
-        let reading = |requests: &[CheckRequest]| {
+        let reading = |requests: &[CheckOptions]| {
             requests.first().map_or_else(|| context.clone(), |request| request.reading(&context))
         };
         let data = self.read_traces(&places, &reading(&first));
@@ -375,7 +377,7 @@ impl Run<'_> {
     }
 
     /// Checks each history of the data, and returns whether there was one.
-    fn histories(&mut self, data: &Data, requests: &[CheckRequest]) -> bool {
+    fn histories(&mut self, data: &Data, requests: &[CheckOptions]) -> bool {
         let none = History::default();
         let mut histories = data.histories.iter().peekable();
         let is_history = |input: &InputAccount| input.spans == 0 && input.state == InputState::Read;

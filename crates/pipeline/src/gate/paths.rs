@@ -4,7 +4,7 @@
 //! path gets a finding of its own if that is more severe. Baselines and suppressions can name either.
 
 use crate::plan::Plan;
-use causet_report::compat::Finding;
+use causet_report::outcome::Finding;
 use causet_report::outcome::SpanRef;
 use causet_traces::ids::templates;
 use causet_traces::store::SpanStore;

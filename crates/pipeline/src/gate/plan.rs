@@ -2,7 +2,7 @@
 
 use super::command::CommandHistories;
 use crate::check::request::absolute;
-use crate::{CheckOptions, CheckRequest, Context, OperationOrder, clocks_within};
+use crate::{CheckOptions, Context, OperationOrder, clocks_within};
 use causet_analyses::detect::{self, Settings};
 use causet_checkers::history::Value;
 use causet_checkers::{Clocks, Shrink, models, properties};
@@ -22,7 +22,6 @@ use std::sync::Arc;
 use toml::Spanned;
 
 /// A valid configuration.
-#[doc(hidden)]
 pub struct Plan {
     /// The configuration.
     pub loaded: Loaded,
@@ -108,17 +107,14 @@ impl Plan {
     }
 
     /// Each `[[check]]` with what it asks for.
-    pub fn requests(&self) -> impl Iterator<Item = (&Check, CheckRequest)> {
+    pub fn requests(&self) -> impl Iterator<Item = (&Check, CheckOptions)> {
         self.loaded.config.checks.iter().zip(&self.checks).map(|(check, options)| {
-            // A program may have changed the options after they were read.
-            let follows_workload =
-                check.property.is_empty() && options.properties == CheckOptions::default().properties;
-            let request = CheckRequest {
-                follows_workload,
+            let request = CheckOptions {
+                follows_workload: check.property.is_empty(),
                 seeks_all_anomalies: self.accepts_anomalies(),
-                ..options.clone().into()
+                ..options.clone()
             };
-            (check, check.program(self.loaded.folder()).into_iter().fold(request, CheckRequest::with_program))
+            (check, check.program(self.loaded.folder()).into_iter().fold(request, CheckOptions::with_program))
         })
     }
 
@@ -132,9 +128,9 @@ impl Plan {
     /// Applies the suppressions and the baseline. Returns the entries of the baseline that match nothing.
     pub fn excuse(&self, report: &mut Report, context: &Context) -> Vec<Issue> {
         let now = jiff::Timestamp::from_second(context.now().as_secs() as i64).unwrap_or_default();
-        let today = now.to_zoned(jiff::tz::TimeZone::UTC).date();
+        let today = now.to_zoned_datetime(jiff::tz::TimeZone::UTC).date();
         suppress::apply(&self.suppressions, &self.loaded.path.display().to_string(), today, report);
-        self.baseline.as_ref().map(|known| known.excuse_in(report)).unwrap_or_default()
+        self.baseline.as_ref().map(|known| known.excuse(report)).unwrap_or_default()
     }
 
     /// Replaces the inputs of `[traces]` by the traces of a run. As an input of the gate, they would also replace the histories,
@@ -296,6 +292,7 @@ fn options(check: &Check, at: usize, loaded: &Loaded, rules: &Arc<Vec<Rule>>) ->
         timeout: check.timeout.as_ref().map(|timeout| timeout.value),
         bytes: check.max_memory.as_ref().map(|size| size.bytes),
         steps: check.max_steps,
+        ..defaults
     }
 }
 

@@ -7,7 +7,6 @@ use crate::plan::Plan;
 use crate::survey::Rules;
 use causet_analyses::detect;
 use causet_gate::config::DetectorConfig;
-use causet_report::compat;
 use causet_report::outcome::{Finding, Gate, Report};
 
 pub(super) struct ConfiguredRules<'a> {
@@ -23,7 +22,7 @@ impl ConfiguredRules<'_> {
         detectors.iter().find(|(id, _)| id.as_ref() == rule).map(|(_, setting)| setting)
     }
 
-    fn is_known(&self, finding: &compat::Finding) -> bool {
+    fn is_known(&self, finding: &Finding) -> bool {
         let mut entries = self.plan.baseline.iter().flat_map(|known| &known.entries);
         entries.any(|entry| entry.fingerprint == finding.fingerprint)
             || self.plan.suppressions.iter().any(|suppression| suppression.covers(&finding.rule, &finding.span))
@@ -45,11 +44,11 @@ impl Rules for ConfiguredRules<'_> {
         self.plan.expectations.iter().any(|planned| planned.that.follows_messages())
     }
 
-    fn add_recorded(&self, findings: &mut Vec<compat::Finding>, recorded: Vec<compat::Finding>) {
+    fn add_recorded(&self, findings: &mut Vec<Finding>, recorded: Vec<Finding>) {
         self.paths.add_hidden(findings, recorded, self.plan);
     }
 
-    fn adjust(&self, findings: &mut [compat::Finding]) {
+    fn adjust(&self, findings: &mut [Finding]) {
         let current = findings.iter().map(|finding| finding.fingerprint.clone()).collect();
         for finding in &mut *findings {
             self.inner_names.restore(finding, &current, |finding| self.is_known(finding));

@@ -19,7 +19,7 @@ use causet_gate::config::Incomplete;
 use causet_gate::judge::Evaluation;
 use causet_gate::{self as gate, Results, baseline};
 use causet_races::RecordedRequests;
-use causet_report::compat;
+use causet_report::outcome::detail_with_timeline;
 use causet_report::outcome::{
     Answer, Certainty, Expectation, ExpectationKind, Finding, InputAccount, Report, fingerprint, path_from,
 };
@@ -217,7 +217,7 @@ impl Run<'_> {
                 seeks_all_anomalies: request.seeks_all_anomalies,
                 ..Source::default()
             };
-            request.options.spans(&data.spans, source, self.context, &mut self.report);
+            request.spans(&data.spans, source, self.context, &mut self.report);
         }
     }
 
@@ -378,7 +378,7 @@ impl Run<'_> {
                         line: planned.line,
                         answer: judged.answer,
                         kind: ExpectationKind::Configured,
-                        detail: compat::detail_with_timeline(&judged.detail, &judged.timeline),
+                        detail: detail_with_timeline(&judged.detail, &judged.timeline),
                         lines: vec![judged.detail],
                         timeline: judged.timeline,
                         condition: judged.condition,

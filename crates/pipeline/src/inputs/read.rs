@@ -92,7 +92,7 @@ pub struct Data {
 impl Data {
     /// A report for a command that contains only the account of the inputs.
     #[doc(hidden)]
-    pub fn new_report(&self, command: &str) -> Report {
+    pub fn report(&self, command: &str) -> Report {
         Report { inputs: self.accounts(), errors: self.errors.clone(), ..Report::new(command) }
     }
 

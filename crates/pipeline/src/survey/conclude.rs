@@ -6,7 +6,6 @@ use super::policy::{Policy, Purpose};
 use crate::Context;
 use causet_analyses::detect::{self, Tallies, Unexamined};
 use causet_analyses::root_cause;
-use causet_report::compat::{self, Convert};
 use causet_report::outcome::{
     Analysis, Coverage, Finding, Judge, OmissionEffect, RemarkKind, Report, ServerAccount, Unknown,
 };
@@ -46,10 +45,10 @@ pub(crate) trait Rules {
     }
 
     /// Adds those findings by recorded names that the findings by route would hide.
-    fn add_recorded(&self, _findings: &mut Vec<compat::Finding>, _recorded: Vec<compat::Finding>) {}
+    fn add_recorded(&self, _findings: &mut Vec<Finding>, _recorded: Vec<Finding>) {}
 
     /// Gives ranked findings their configured names and severities, and leaves them ranked.
-    fn adjust(&self, _findings: &mut [compat::Finding]) {}
+    fn adjust(&self, _findings: &mut [Finding]) {}
 
     /// The findings that are neither known nor suppressed.
     fn unexcused(&self, findings: Vec<Finding>) -> Vec<Finding> {
@@ -136,7 +135,6 @@ fn detected(
     rules.adjust(&mut findings);
     findings.extend(tallies.short_faults(policy.thresholds).into_iter().filter(|short| rules.is_enabled(&short.rule)));
 
-    let mut findings = findings.convert();
     let servers = all_servers(tallies, policy).filter(|_| rules.is_enabled(Finding::FAULTY_SERVER));
     detect::add_server_findings(servers.as_ref(), policy.thresholds, &mut findings);
     findings

@@ -4,8 +4,8 @@ use super::simulate::{explain, simulate};
 use crate::output::output_file::OutputFolder;
 use crate::output::readers::Readers;
 use crate::plan::Plan;
-use crate::verbs::{analyze, order};
-use crate::{AnalyzeOptions, CheckRequest, Context, Inputs, OrderQuestion, SimulateOptions, describe, read};
+use crate::{AnalyzeOptions, CheckOptions, Context, Inputs, OrderQuestion, SimulateOptions, describe, read};
+use crate::{analyze, order};
 use causet_checkers::Shrink;
 use causet_gate::config;
 use causet_lab::{self as lab, Experiment, FaultChoice, JudgedBy};
@@ -78,10 +78,11 @@ pub fn raft_story(context: &Context) -> Result<RaftStory, DemoError> {
     }
 
     let traces = read(&input("traces.otlp.jsonl"), context);
-    let analysis = analyze(&traces, &AnalyzeOptions { search: true, ..AnalyzeOptions::default() }, context)?;
-    let check = CheckRequest::default().judge_each(&input("history.jsonl"), context, |_| ());
-    let explaining = CheckRequest { always_explains: true, ..CheckRequest::default() };
-    let why = explaining.judge_each(&input("history.jsonl"), context, |_| ());
+    let analysis = analyze(&traces, &AnalyzeOptions { search: true, ..AnalyzeOptions::default() }, context)
+        .map_err(String::from)?;
+    let check = crate::check_each(&input("history.jsonl"), &CheckOptions::default(), context, |_| ());
+    let explaining = CheckOptions { always_explains: true, ..CheckOptions::default() };
+    let why = crate::check_each(&input("history.jsonl"), &explaining, context, |_| ());
 
     let misstep = check.why.first().and_then(|why| why.misstep.as_ref());
     let write = end_of(misstep.and_then(|misstep| misstep.against.as_ref()))?;
@@ -101,7 +102,7 @@ fn gate(directory: &Path, context: &Context) -> Result<Report, String> {
     let loaded =
         config::parse(&directory.join(config::FILE_NAME), GATE.to_owned()).map_err(|error| error.to_string())?;
     let plan = Plan::new(loaded).map_err(|errors| format!("the gate is invalid: {errors:?}"))?;
-    Ok(plan.run(&Inputs::default(), context))
+    Ok(crate::gate(&plan, &Inputs::default(), context))
 }
 
 /// Finds a seed with which a partition shows a stale read of Raft. Returns it, and the report with the explanation.

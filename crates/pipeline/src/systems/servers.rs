@@ -1,7 +1,7 @@
 //! What the servers of a run add to the verdict on its history: their logs around a violation, and the races in their spans.
 
 use crate::check::faults::TRACES_FILE;
-use crate::{Context, Inputs, RaceOptions, verbs};
+use crate::{Context, Inputs, RaceOptions};
 use causet_harness::runner::{Disruption, ServerLogs, TrialPlan};
 use causet_report::outcome::{Answer, Coverage, LiveRun, RemarkKind, Report, ViolationPeriod};
 use causet_report::units::counted;
@@ -40,7 +40,7 @@ pub(super) fn add_races(trial: &TrialPlan, run: &LiveRun, context: &Context, rep
     }
 
     let traces = trial.out.join(TRACES_FILE).display().to_string();
-    let search = verbs::races(&Inputs::new([&traces]), &RaceOptions::default(), context);
+    let search = crate::races(&Inputs::new([&traces]), &RaceOptions::default(), context);
     let errors = search.errors.iter().map(|error| format!("not searched for races: {error}"));
     report.remark(&traces, RemarkKind::Warning, errors);
     if !run.roles.is_empty() {

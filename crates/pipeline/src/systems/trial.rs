@@ -5,7 +5,7 @@ use super::stronger::{Stronger, try_stronger};
 use crate::check::acknowledgments;
 use crate::check::faults::TRACES_FILE;
 use crate::check::recorded_run::{RECOVERS, options, withhold_passes};
-use crate::{CheckOptions, CheckRequest, Context, Done, Inputs};
+use crate::{CheckOptions, Context, Done, Inputs};
 use causet_formats::json_text;
 use causet_harness::runner::{
     self, ClusterUnderTest, Conducted, Disruption, HISTORY_FILE, OperationSource, RunManifest, TrialPlan,
@@ -42,7 +42,7 @@ pub struct ClusterTest {
     pub guarantee: Guarantee,
     /// The check of [`Guarantee::Properties`], if it has more than a model and properties.
     #[doc(hidden)]
-    pub request: Option<CheckRequest>,
+    pub request: Option<CheckOptions>,
     /// Whether the user has left the properties to a default, so that a pass names a stronger one that fails.
     #[doc(hidden)]
     pub tries_stronger: bool,
@@ -56,13 +56,12 @@ impl ClusterTest {
 
     /// The same test with this check instead of its guarantee. The request must name its model.
     #[must_use]
-    pub fn checked_by(self, request: CheckRequest) -> Self {
-        let (model, properties) =
-            (request.options.model.clone().unwrap_or_default(), request.options.properties.clone());
+    pub fn checked_by(self, request: CheckOptions) -> Self {
+        let (model, properties) = (request.model.clone().unwrap_or_default(), request.properties.clone());
         Self { guarantee: Guarantee::Properties { model, properties }, request: Some(request), ..self }
     }
 
-    fn request(&self, model: &str, properties: &[String]) -> CheckRequest {
+    fn request(&self, model: &str, properties: &[String]) -> CheckOptions {
         self.request.clone().unwrap_or_else(|| options(model, properties).into())
     }
 
@@ -82,9 +81,9 @@ impl ClusterTest {
             Guarantee::Properties { model, properties } => {
                 let request = self.request(model, properties);
                 request.validate()?;
-                request.program.iter().try_for_each(|program| request.options.try_out(program, context).map(drop))?;
+                request.program.iter().try_for_each(|program| request.try_out(program, context).map(drop))?;
                 manifest.model = Some(model.clone());
-                let options = request.options.model_options.iter();
+                let options = request.model_options.iter();
                 manifest.model_options = options.map(|(name, value)| (name.clone(), json_text(value))).collect();
                 manifest.properties.clone_from(properties);
             }
@@ -116,12 +115,12 @@ impl ClusterTest {
         let mut report = match &self.guarantee {
             _ if performed.is_empty() || context.stopped().is_some() => Report::new(self.command),
             Guarantee::Properties { model, properties } => {
-                self.request(model, properties).judge_each(&Inputs::new([&history]), context, |_| {})
+                crate::check_each(&Inputs::new([&history]), &self.request(model, properties), context, |_| {})
             }
             Guarantee::System(..) => {
                 let options = CheckOptions { steps: Some(causet_lab::MOST_STEPS), ..CheckOptions::default() };
-                let request = CheckRequest { follows_workload: true, ..options.into() };
-                let mut report = request.judge_each(&Inputs::new([&history]), context, |_| {});
+                let request = CheckOptions { follows_workload: true, ..options };
+                let mut report = crate::check_each(&Inputs::new([&history]), &request, context, |_| {});
                 // They only say what was taken from the files of this very run.
                 report.remarks.retain(|remark| remark.kind != RemarkKind::Assumption || remark.cause.is_some());
                 report
@@ -154,7 +153,7 @@ impl ClusterTest {
             && self.tries_stronger
             && report.answer() == Some(Answer::Holds)
         {
-            let checked = self.request(model, properties).options;
+            let checked = self.request(model, properties);
             match try_stronger(&performed, &checked, context) {
                 Some(Stronger::Violated(level)) => summary.violated_level = Some(level.to_owned()),
                 Some(Stronger::Undecided(level)) => {

@@ -6,7 +6,7 @@ use crate::context::filter::Selection;
 use crate::survey::{Baseline, Policy, Purpose, Scope, Survey, Unconfigured, compare_calls};
 use crate::traces::glance;
 use crate::traces::races::exhibit_races;
-use crate::{Context, Data, Filter};
+use crate::{Context, Data, Error, Filter};
 use causet_analyses::compare::{Calls, distinctions};
 use causet_analyses::detect::{Settings, Tallies};
 use causet_analyses::overview::{
@@ -90,7 +90,10 @@ impl AnalyzeOptions {
 }
 
 /// Analyzes traces. If a limit is reached, the report has the partial result.
-pub fn analyze(data: &Data, options: &AnalyzeOptions, context: &Context) -> Result<Report, String> {
+///
+/// # Errors
+/// If the filter is invalid or matches nothing.
+pub fn analyze(data: &Data, options: &AnalyzeOptions, context: &Context) -> Result<Report, Error> {
     analyze_renamed(data, Renaming::of(&[&data.spans]).with_routes(context.routes()), options, context)
 }
 
@@ -100,7 +103,7 @@ pub(crate) fn analyze_against(
     reference: SpanStore,
     mut options: AnalyzeOptions,
     context: &Context,
-) -> Result<Report, String> {
+) -> Result<Report, Error> {
     let shared = Renaming::between(&reference, &data.spans).with_routes(context.routes());
 
     {
@@ -118,8 +121,8 @@ fn analyze_renamed(
     renaming: Renaming,
     options: &AnalyzeOptions,
     context: &Context,
-) -> Result<Report, String> {
-    let mut report = Report { fail_on: options.fail_on, ..data.new_report("analyze") };
+) -> Result<Report, Error> {
+    let mut report = Report { fail_on: options.fail_on, ..data.report("analyze") };
     data.note_histories(context);
     let renaming = renaming.like(options.normal.iter().flat_map(Traffic::operations));
     let repaired = data.spans.repaired().with_names(&renaming);
@@ -131,17 +134,17 @@ fn analyze_renamed(
     if filter != options.filter {
         options.to_mut().filter = filter;
     }
-    let selected = context.selected_traces(&data.spans)?;
+    let selected = context.selected_traces(&data.spans).map_err(Error::Condition)?;
     let (mut contrast, mut plotted) = (None, None);
     let mut with_jobs = None;
     if !options.filter.is_empty() || !selected.is_everything() {
         context.begin("filtering");
-        let filtered = options.filter.select(&store)?;
+        let filtered = options.filter.select(&store).map_err(Error::Filter)?;
         let in_scope = filtered.keep.clone();
         let Selection { keep, reference: window, trace, account } = selected.narrow(filtered, &store, &options.filter);
         if options.filter.reference.is_some() {
             if !store.has_empty_inputs() {
-                options.filter.check_window(&account)?;
+                options.filter.check_window(&account).map_err(Error::Filter)?;
             }
             let mut traces = vec![false; store.traces().len()];
             store.iter().for_each(|span| traces[span.trace()] = window[span.index()]);

@@ -35,12 +35,19 @@ impl DiffOptions {
     }
 }
 
-/// Compares the calls of two groups of traces. `inputs` are the base and the head, or one input that the options divide.
-pub fn diff(inputs: &[&Data], options: &DiffOptions, context: &Context) -> Result<Report, String> {
+/// Compares the calls of two groups of traces: how many there are, how many fail, and how long they take. Changes for the
+/// worse of severity `fail_on` and above are violations; without it, none are.
+pub fn diff(base: &Data, head: &Data, fail_on: Option<Severity>, context: &Context) -> Report {
+    let options = DiffOptions { fail_on, ..DiffOptions::default() };
+    diff_selected(&[base, head], &options, context).expect("only a filter or a division can be wrong")
+}
+
+/// Compares the traces that the options select. `inputs` are the base and the head, or one input that the options divide.
+pub fn diff_selected(inputs: &[&Data], options: &DiffOptions, context: &Context) -> Result<Report, String> {
     let mut report = Report { fail_on: options.fail_on, ..Report::new("diff") };
     for data in inputs {
         data.note_histories(context);
-        report.append(data.new_report("diff"));
+        report.append(data.report("diff"));
     }
     let after = |cause: Unknown| Unknown::new(cause.kind, format!("{} before the traces were compared", cause.detail));
     report.cause = context.stopped().map(after).or(report.cause.take());

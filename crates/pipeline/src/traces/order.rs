@@ -22,7 +22,7 @@ pub enum OrderQuestion {
 /// # Errors
 /// If a span is not in the data, or several spans match.
 pub fn order(data: &Data, question: &OrderQuestion, context: &Context) -> Result<Report, String> {
-    let (mut report, store) = (data.new_report("order"), &*data.spans.repaired().store);
+    let (mut report, store) = (data.report("order"), &*data.spans.repaired().store);
     let after =
         |cause: Unknown| Unknown::new(cause.kind, format!("{} after reading {} spans", cause.detail, store.len()));
     report.cause = context.stopped().map(after);

@@ -3,7 +3,7 @@
 use super::listing::{TraceList, TraceOrder, TraceSort};
 use crate::context::search::{self, predicate};
 use crate::context::trace_conditions::{located, missing_namespace};
-use crate::{Context, Data, Filter};
+use crate::{Context, Data, Error, Filter};
 use causet_formats::query::{AttributeMeasure, GroupOrder, Groups, SpanField};
 use causet_formats::traces::parquet::OutlineNeeds;
 use causet_report::outcome::{
@@ -117,7 +117,7 @@ fn measured_key(flag: &str, text: &str) -> Result<String, String> {
 ///
 /// # Errors
 /// If a condition, a field or the filter is invalid, or names a service or an operation that no span has.
-pub fn query(data: &Data, options: &QueryOptions, context: &Context) -> Result<Report, String> {
+pub fn query(data: &Data, options: &QueryOptions, context: &Context) -> Result<Report, Error> {
     QueryTally::new(options)?.finish(data, usize::MAX, context)
 }
 
@@ -150,11 +150,11 @@ struct Undecided {
 }
 
 impl<'a> QueryTally<'a> {
-    pub(crate) fn new(options: &'a QueryOptions) -> Result<Self, String> {
-        let parsed = options.parse()?;
+    pub(crate) fn new(options: &'a QueryOptions) -> Result<Self, Error> {
+        let parsed = options.parse().map_err(Error::Condition)?;
         let (groups, not_numbers) = (Groups::new(&parsed.1, &parsed.2), vec![0; parsed.2.len()]);
         let (repairs, filtered, undecided) = Default::default();
-        let list = match options.trace_sort()? {
+        let list = match options.trace_sort().map_err(Error::Condition)? {
             Some(order) => Some(TraceList::new(order, options.limit.unwrap_or(usize::MAX))),
             None => options.with_example.then(|| TraceList::new(TraceOrder::Slowest, 1)),
         };
@@ -218,7 +218,7 @@ impl<'a> QueryTally<'a> {
     }
 
     /// Adds whole traces without duplicates.
-    pub(crate) fn add(&mut self, traces: &SpanStore, exact_durations: usize, context: &Context) -> Result<(), String> {
+    pub(crate) fn add(&mut self, traces: &SpanStore, exact_durations: usize, context: &Context) -> Result<(), Error> {
         let repaired = traces.repaired();
         let store = &*repaired.store;
         self.repairs.extend(crate::inputs::repair::repairs_of(&repaired));
@@ -231,11 +231,12 @@ impl<'a> QueryTally<'a> {
         self.repairs.extend(routed.iter().flat_map(crate::inputs::repair::defects_of));
         let named = routed.as_ref().map_or(store, |routed| &routed.store);
 
-        let (selected, filtered) = selected(named, filter)?;
+        let (selected, filtered) = selected(named, filter).map_err(Error::Filter)?;
         if store.has_empty_inputs() {
             return Ok(());
         }
-        let (spans, undecided) = meeting(store, selected, self.options, &self.parsed.0, context)?;
+        let (spans, undecided) =
+            meeting(store, selected, self.options, &self.parsed.0, context).map_err(Error::Condition)?;
         let spans = in_groups(named, spans, &self.parsed.1, &self.options.only_groups);
         if self.options.traces.is_none() {
             self.groups.add(named, &spans, exact_durations);
@@ -261,8 +262,8 @@ impl<'a> QueryTally<'a> {
     }
 
     /// Adds the last traces, which come with the account of all inputs.
-    pub(crate) fn finish(mut self, data: &Data, exact_durations: usize, context: &Context) -> Result<Report, String> {
-        let (store, mut report) = (&data.spans, data.new_report("query"));
+    pub(crate) fn finish(mut self, data: &Data, exact_durations: usize, context: &Context) -> Result<Report, Error> {
+        let (store, mut report) = (&data.spans, data.report("query"));
         report.by = self.parsed.1.iter().map(SpanField::name).collect();
         match self.options.traces {
             Some(_) => report.traces = Some(Vec::new()),
@@ -294,7 +295,7 @@ impl<'a> QueryTally<'a> {
             Some(traces) => (MatchingTrace::TABLE, filtered.matching.traces - traces.len() as u64),
             None => {
                 let limit = options.limit.unwrap_or(usize::MAX);
-                let (rows, omitted) = match options.group_order(&by, &measures)? {
+                let (rows, omitted) = match options.group_order(&by, &measures).map_err(Error::Condition)? {
                     Some(order) => order.rows(groups, limit),
                     None => groups.rows(limit),
                 };

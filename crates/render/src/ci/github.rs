@@ -8,7 +8,7 @@ use crate::printable::is_wild;
 use crate::{Look, Renderer, Syntax};
 
 pub(crate) const RENDERER: Renderer = Renderer {
-    summary: Some(|report| summary(&report.clone().into())),
+    summary: Some(summary),
     ..Renderer::new("github", include_str!("../docs/github.md"), Syntax::Commands, render)
 };
 
@@ -66,7 +66,7 @@ mod tests {
         let error =
             |at: u32| InputError { path: format!("a,{at}"), position: None, message: "50%\n::error::no".to_owned() };
         let report = Report { errors: (0..12).map(error).collect(), ..Report::default() };
-        let text = RENDERER.text(&report, &Look::default());
+        let text = RENDERER.render(&report, &Look::default());
         assert_eq!(text.lines().filter(|line| line.starts_with("::error file=a%2C")).count(), 10);
         assert!(text.contains("50%25%0A::error::no"));
         assert!(text.contains("10 of 12 error annotations"));
@@ -77,7 +77,7 @@ mod tests {
     fn annotations_have_no_control_characters() {
         let message = "a\u{1b}[31m\u{9b}\u{200f}b".to_owned();
         let errors = vec![InputError { path: "x\u{202e}".to_owned(), position: None, message }];
-        let text = RENDERER.text(&Report { errors, ..Report::default() }, &Look::default());
+        let text = RENDERER.render(&Report { errors, ..Report::default() }, &Look::default());
         assert!(!text.trim_end().contains(is_wild) && text.contains("file=x\u{fffd},"), "{text:?}");
     }
 }

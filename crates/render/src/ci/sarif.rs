@@ -185,14 +185,14 @@ mod tests {
         };
         let short = "(shortened; the json report has all of it)";
         let (many, look) = (report(MOST + 1), Look::default());
-        let render_junit = |report: &Report| by_id("junit").unwrap().text(report, &look);
-        let (sarif, junit) = (RENDERER.text(&many, &look), render_junit(&many));
+        let render_junit = |report: &Report| by_id("junit").unwrap().render(report, &look);
+        let (sarif, junit) = (RENDERER.render(&many, &look), render_junit(&many));
         assert!(sarif.contains("showing 5,000 of 5,001 results; the json report has all"));
         assert_eq!(sarif.matches("\"ruleId\"").count(), MOST);
         assert_eq!(junit.matches("<failure ").count(), MOST + 1);
         assert_eq!((sarif.matches(short).count(), junit.matches(short).count()), (MOST, MOST + 1));
         assert!(sarif.len().max(junit.len()) < 30_000_000, "{} {}", sarif.len(), junit.len());
         let few = report(3);
-        assert!(!RENDERER.text(&few, &look).contains("of 3 results") && !render_junit(&few).contains(short));
+        assert!(!RENDERER.render(&few, &look).contains("of 3 results") && !render_junit(&few).contains(short));
     }
 }

@@ -119,13 +119,13 @@ impl Analysis {
 /// A finding with its id in this report.
 #[derive(Serialize, JsonSchema)]
 #[schemars(rename = "Numbered")]
-pub(crate) struct Numbered<F> {
+struct Numbered<F> {
     id: String,
     #[serde(flatten)]
     finding: F,
 }
 
-pub(crate) fn numbered<F: Serialize, S: Serializer>(findings: &[F], to: S) -> Result<S::Ok, S::Error> {
+fn numbered<F: Serialize, S: Serializer>(findings: &[F], to: S) -> Result<S::Ok, S::Error> {
     let number = |(at, finding)| Numbered { id: format!("F-{}", at + 1), finding };
     to.collect_seq(findings.iter().enumerate().map(number))
 }

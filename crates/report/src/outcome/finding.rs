@@ -106,3 +106,14 @@ pub struct Evidence {
     /// The unit, such as `ms` or `spans`.
     pub unit: String,
 }
+
+impl Finding {
+    /// A title without its numbers, their units, and the way of its example through services. A name may have digits, as `db1` does.
+    pub fn wording(&self) -> String {
+        let title = self.title.as_str();
+        let title = title.rsplit_once(": ").filter(|(_, way)| way.contains('→')).map_or(title, |(rest, _)| rest);
+        let is_number = |word: &str| word.chars().find(|letter| letter.is_alphanumeric()).is_some_and(char::is_numeric);
+        let words = title.split([' ', '(', ')']).filter(|word| !is_number(word));
+        words.filter(|word| !["ns", "µs", "ms", "s", "min"].contains(&word.trim_end_matches(','))).collect()
+    }
+}

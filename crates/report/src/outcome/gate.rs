@@ -206,3 +206,15 @@ pub struct Warning {
     /// What is wrong, and how to fix it.
     pub message: String,
 }
+
+/// A detail is one line, so this character stands before, between and after the rows of its timeline.
+pub(super) const ROW_MARK: &str = "┃";
+
+/// The field `detail` of an expectation with the timeline of a rule by key, if it has one.
+pub fn detail_with_timeline(summary: &str, rows: &[String]) -> String {
+    if rows.is_empty() {
+        return summary.to_owned();
+    }
+    let parts = [summary].into_iter().chain(rows.iter().map(String::as_str));
+    parts.map(|part| part.replace(ROW_MARK, "|") + ROW_MARK).collect()
+}

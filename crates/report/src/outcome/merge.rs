@@ -218,8 +218,8 @@ mod tests {
             assert_eq!(bytes(&merged), sum(bytes));
             // The worst verdict wins; parts without anything to check do not matter.
             let worst = |reports: &[Report]| {
-                let released = Vec::from_iter(reports.iter().cloned().map(crate::compat::Report::from));
-                released.iter().flat_map(|report| report.answers()).filter(|answer| *answer != Answer::Empty).max()
+                let answers = reports.iter().flat_map(|report| Vec::from_iter(report.ruling().answers()));
+                answers.filter(|answer| *answer != Answer::Empty).max()
             };
             match parts.iter().all(|part| part.fail_on == parts[0].fail_on) {
                 true => assert_eq!(worst(&[merged]), worst(&parts), "{seed}"),

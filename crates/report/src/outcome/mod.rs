@@ -40,6 +40,7 @@ mod sections;
 mod servers;
 mod simulation;
 mod span;
+mod stored;
 mod test_change;
 mod test_verdict;
 mod unread;
@@ -52,7 +53,6 @@ pub use analysis::{
     Analysis, Bottleneck, CausalSummary, Dependency, ExactSummary, OperationStats, ProblemCount, RequestCost,
     RequestWait, SlowTrace, Speedup, Summary, Tables, WaitKind,
 };
-pub(crate) use analysis::{Numbered, numbered};
 pub use change::{Aspect, CallChange, CallStats, ChangeKind, Changes, Distinction, Interval, Timeline, TraceGroup};
 pub use check::{
     CheckResult, Circumstances, Conclusion, LevelAnswer, Measured, OperationStatus, Reason, ViolatingOperation,
@@ -74,7 +74,7 @@ pub use fault::{FaultDuring, FaultWindow};
 pub use filtered::{Extent, FilterFlag, Filtered};
 pub use finding::{Evidence, Finding, Severity};
 pub use fingerprint::{fingerprint, path_from};
-pub use gate::{Excuse, ExcuseKind, Expectation, ExpectationKind, Gap, Gate, Warning};
+pub use gate::{Excuse, ExcuseKind, Expectation, ExpectationKind, Gap, Gate, Warning, detail_with_timeline};
 #[doc(hidden)]
 pub use glance::{AffectedTraces, Breakdown, BreakdownLine, DurationPlot, ExceptionGroup, Glance, PlotCell, PlotDot};
 #[doc(hidden)]

@@ -1,4 +1,4 @@
-//! The whole result of a command. It is free to gain fields; [`crate::compat`] has the released forms.
+//! The whole result of a command.
 
 use super::{
     Analysis, Changes, CheckResult, Excuse, Exhibits, Expectation, Filtered, Gate, Glance, InputAccount, InputError,
@@ -23,7 +23,7 @@ pub struct Report {
     /// Results of checks: one for each input and property.
     pub results: Vec<CheckResult>,
     /// Results of the analysis of traces.
-    #[serde(flatten)]
+    #[serde(flatten, deserialize_with = "super::stored::analysis")]
     pub analysis: Analysis,
     /// Findings of at least this severity are violations; null: no finding is.
     pub fail_on: Option<Severity>,
@@ -43,7 +43,7 @@ pub struct Report {
     #[serde(flatten)]
     pub lab: Option<LabReport>,
     /// Expectations, missing data, and accepted problems; set by `causet gate`.
-    #[serde(skip_serializing_if = "Option::is_none")]
+    #[serde(default, skip_serializing_if = "Option::is_none", deserialize_with = "super::stored::gate")]
     pub gate: Option<Gate>,
     /// Suggested commands that show more.
     pub next: Vec<String>,

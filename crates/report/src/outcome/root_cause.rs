@@ -146,4 +146,10 @@ impl RootCause {
     pub fn fingerprint(&self, rule: &str) -> String {
         super::fingerprint(&[rule, &self.service, self.instance.as_deref().unwrap_or_default()])
     }
+
+    /// Whether its instance is a whole zone.
+    #[doc(hidden)]
+    pub fn is_zone(&self) -> bool {
+        self.instance.as_ref().is_some_and(|name| name.starts_with(Self::ZONE))
+    }
 }

@@ -24,7 +24,7 @@ use crate::node::System;
 
 /// All systems.
 pub static ALL: &[&dyn System] = &[
-    &raft::MULTI_KEY_SYSTEM,
+    &raft::SYSTEM,
     &paxos::SYSTEM,
     &multi_paxos::SYSTEM,
     &zab::SYSTEM,

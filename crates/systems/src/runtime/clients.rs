@@ -88,7 +88,7 @@ impl Gateway {
             largest: if about.entry.id == "filestore" { LARGEST_FILE } else { MAX_VALUE_BYTES },
             files: options.files.clone(),
             joins_reads: is_cache(about) && !records_history,
-            is_multi_key: is_cache(about) || std::ptr::eq(about, raft::MULTI_KEY_SYSTEM.about),
+            is_multi_key: is_cache(about) || std::ptr::eq(about, raft::SYSTEM.about),
             records_history,
             upgrade,
             queued_bytes: Arc::new(Semaphore::new(MAX_QUEUED_BYTES)),

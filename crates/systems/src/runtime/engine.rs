@@ -10,7 +10,7 @@ use super::surroundings::Surroundings;
 use super::tasks::Workshop;
 use super::tracer::{Tracer, wall_clock};
 use super::{ServeOptions, ServerNews, Storage, Tell, secret};
-use crate::algorithms::common::{Kv, StateMachine, multi_key::MultiKv};
+use crate::algorithms::common::multi_key::MultiKv;
 use crate::algorithms::{cache, raft};
 use crate::node::host::{ClockReading, DiskContents, Environment, Host, HostInput, Parcel, Stepped};
 use crate::node::record::Recording;
@@ -174,22 +174,22 @@ impl<'a> Engine<'a> {
         if let Some(cache) = self.cache() {
             return Some(cache.raft.members());
         }
-        self.raft::<MultiKv>().map(raft::Server::members).or_else(|| self.raft::<Kv>().map(raft::Server::members))
+        self.raft().map(raft::Server::members)
     }
 
     fn member_view(&self) -> Option<raft::MemberView> {
         if let Some(cache) = self.cache() {
             return cache.raft.member_view();
         }
-        self.raft::<MultiKv>().map_or_else(|| self.raft::<Kv>()?.member_view(), raft::Server::member_view)
+        self.raft()?.member_view()
     }
 
     fn cache(&self) -> Option<&cache::Server> {
         self.host.process(self.env.layout.me)?.process().downcast_ref()
     }
 
-    /// The server, if the system is Raft with this state machine.
-    fn raft<S: StateMachine>(&self) -> Option<&raft::Server<S>> {
+    /// The server, if the system is Raft.
+    fn raft(&self) -> Option<&raft::Server<MultiKv>> {
         self.host.process(self.env.layout.me)?.process().downcast_ref()
     }
 

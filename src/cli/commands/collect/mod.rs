@@ -5,23 +5,22 @@ mod settings;
 use crate::cli::args::{Configuration, Global};
 use crate::cli::ids::Ids;
 use crate::cli::{limits, model, notes, output};
-use crate::collect::{
-    Addresses, Announce, ClusterConsistency, ClusterOptions, CollectOptions, Collector, Durability, Route,
-    StoreOptions, TlsOptions,
-};
-use crate::detect::Settings;
-use crate::external::ModelProgram;
-use crate::pipeline::plan::Plan;
-use crate::pipeline::{CheckOptions, OperationOrder, clocks_within};
-use crate::registry::no_such;
-use crate::report::{last_line, news, news_as_json};
-use crate::units::{ClockDifference, duration, size};
+use causet_analyses::detect::Settings;
 use causet_checkers::Caveat;
 use causet_checkers::history::Value;
 use causet_checkers::verdict::CauseKind;
+use causet_collect::{
+    Addresses, ClusterConsistency, ClusterOptions, CollectOptions, Durability, Publish, Route, StoreOptions, TlsOptions,
+};
 use causet_gate::config::Loaded;
 use causet_gate::rules;
+use causet_pipeline::plan::Plan;
+use causet_pipeline::{CheckOptions, OperationOrder, clocks_within};
+use causet_platform::external::ModelProgram;
+use causet_render::{last_line, news, news_as_json};
 use causet_report::outcome::{Answer, InputError, Leniency, Ruling};
+use causet_report::registry::no_such;
+use causet_report::units::{ClockDifference, duration, size};
 use std::ffi::OsString;
 use std::net::{IpAddr, SocketAddr};
 use std::path::PathBuf;
@@ -285,7 +284,7 @@ pub(in crate::cli) fn run(args: &Arguments, global: &Global) -> Result<u8, Strin
     }
 }
 
-fn collector(args: &Arguments, global: &Global, loaded: Option<&Loaded>) -> Result<Collector, String> {
+fn collector(args: &Arguments, global: &Global, loaded: Option<&Loaded>) -> Result<CollectOptions, String> {
     if args.store.is_none() && (args.keep.is_some() || args.keep_size.is_some() || args.durability != When::Os) {
         return Err("--durability, --keep and --keep-size need --store DIR".to_owned());
     }
@@ -310,7 +309,7 @@ fn collector(args: &Arguments, global: &Global, loaded: Option<&Loaded>) -> Resu
         }
         checks.iter_mut().for_each(|check| check.order = order.clone());
     }
-    let mut collector = Collector::new(CollectOptions {
+    Ok(CollectOptions {
         addresses: addresses(&args.listen),
         store,
         largest_request: usize::try_from(args.max_request).unwrap_or(usize::MAX),
@@ -326,19 +325,19 @@ fn collector(args: &Arguments, global: &Global, loaded: Option<&Loaded>) -> Resu
         checks,
         thresholds,
         delay: args.live.max_delay,
-    });
-    collector.hosts.clone_from(&args.allow_host);
-    collector.trusts_network = args.trusted_network;
-    collector.upload_timeout = args.upload_timeout;
-    collector.peer_issuers.clone_from(&args.sharing.tls_peer_ca);
-    collector.peer_identity = args.sharing.tls_peer_cert.clone().zip(args.sharing.tls_peer_key.clone());
-    Ok(collector)
+        hosts: args.allow_host.clone(),
+        upload_timeout: args.upload_timeout,
+        peer_issuers: args.sharing.tls_peer_ca.clone(),
+        peer_identity: args.sharing.tls_peer_cert.clone().zip(args.sharing.tls_peer_key.clone()),
+        trusts_network: args.trusted_network,
+        is_judging: true,
+    })
 }
 
 fn serve(args: &Arguments, global: &Global, loaded: Option<&Loaded>) -> Result<u8, String> {
     let collector = collector(args, global, loaded)?;
     let stream = if args.live.json { Stream::Ndjson } else { args.live.report };
-    let publish: Announce = Arc::new(move |report| {
+    let publish: Publish = Arc::new(move |report| {
         let _ = output::print(&if stream == Stream::Ndjson { news_as_json(report) } else { news(report) });
     });
     limits::serve(global, |context| {
@@ -349,7 +348,7 @@ fn serve(args: &Arguments, global: &Global, loaded: Option<&Loaded>) -> Result<u
         if let Some(loaded) = loaded {
             context.privacy().hide_attributes(&loaded.config.private.attributes.set);
         }
-        let summaries = collector.run_checks(context, &publish, |addresses| {
+        let summaries = collector.run(context, &publish, |addresses| {
             if !global.quiet {
                 let stored = args.store.as_ref().map_or_else(
                     || "traces are not stored; --store DIR keeps them".to_owned(),
@@ -368,8 +367,8 @@ fn serve(args: &Arguments, global: &Global, loaded: Option<&Loaded>) -> Result<u
             && (!args.live.check.is_empty() || args.store.is_none());
         let counting = summaries
             .iter()
-            .zip(&collector.options.checks)
-            .filter(|(_, check)| is_test && check.fail_on != crate::config::FailOn::Never);
+            .zip(&collector.checks)
+            .filter(|(_, check)| is_test && check.fail_on != causet_gate::config::FailOn::Never);
         let counting: Vec<_> = counting.map(|(summary, _)| summary).collect();
         let has_verdicts = !counting.iter().any(|summary| summary.has_no_verdict() || summary.has_suspicion());
         let shown = if counting.is_empty() {

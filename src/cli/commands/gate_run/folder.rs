@@ -1,7 +1,7 @@
 //! The folder in which a run keeps its traces.
 
-use crate::pipeline::kept::{GITIGNORE, LOSSES, SET_ASIDE, STORE};
 use causet_harness::runner::OutFolder;
+use causet_pipeline::kept::{GITIGNORE, LOSSES, SET_ASIDE, STORE};
 use std::fs::{self, File, TryLockError};
 use std::io::{self, ErrorKind, Read};
 use std::path::{Path, PathBuf};

@@ -3,9 +3,9 @@
 //! A file counts if the command created or rewrote it. A run that skips unchanged files does not report their known
 //! violations as fixed.
 
-use crate::pipeline::plan::Plan;
-use crate::pipeline::{Context, Inputs, presence};
 use causet_formats::input::{self, HIDDEN, InputPlace};
+use causet_pipeline::plan::Plan;
+use causet_pipeline::{Context, Inputs, presence};
 use causet_report::outcome::{Coverage, Gate, Judge};
 use std::collections::{BTreeMap, BTreeSet};
 use std::fs;

@@ -10,14 +10,14 @@ mod recording;
 use super::analyze::quoted;
 use super::init;
 use crate::cli::args::Configuration;
-use crate::collect::Arrivals;
-use crate::pipeline::plan::Plan;
-use crate::pipeline::{Context, Inputs, kept};
-use crate::report::counted;
-use crate::units::duration;
 use causet_analyses::compare::structure::{MergedFile, StructureFile};
+use causet_collect::Arrivals;
 use causet_gate::config::DataKind;
+use causet_pipeline::plan::Plan;
+use causet_pipeline::{Context, Inputs, kept};
+use causet_render::counted;
 use causet_report::outcome::{Answer, Coverage, Gap, Gate, InputError, Judge, OmissionEffect, Report};
+use causet_report::units::duration;
 use folder::RunFolder;
 use histories::{HistoryFiles, Selection};
 use recorder::{Recorder, Requests};
@@ -119,7 +119,7 @@ impl RunArguments {
         coverage.list(&assertions.tolerated, "test", "with a failed assertion that did not fail the command");
 
         plan.use_traces(&self.store());
-        let mut report = plan.run(&inputs, context);
+        let mut report = causet_pipeline::gate(&plan, &inputs, context);
 
         // Only the program is named: its arguments may be private.
         let gap = |answer, message| Gap::new(answer, program, message);

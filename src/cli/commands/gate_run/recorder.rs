@@ -7,9 +7,9 @@
 //! its other checks see each request twice.
 
 use crate::cli::recorders::RecorderFolder;
-use crate::pipeline::{self, Context, Inputs, kept::LOSSES};
-use crate::store::SpanKind;
 use causet_analyses::compare::structure::TestRuns;
+use causet_pipeline::{self as pipeline, Context, Inputs, kept::LOSSES};
+use causet_traces::store::SpanKind;
 use serde::Deserialize;
 use std::collections::BTreeSet;
 use std::fs::{self, File};
@@ -125,7 +125,7 @@ impl Recorder {
 fn served_traces(store: &Path, context: &Context) -> io::Result<BTreeSet<String>> {
     let inputs = Inputs::new(&[store.display().to_string()]);
     let folded = pipeline::fold_traces(&inputs, context, BTreeSet::new, |ids, spans| {
-        let databases = crate::calls::Databases::new(spans);
+        let databases = causet_traces::calls::Databases::new(spans);
         let served = spans.iter().filter(|span| span.kind() == SpanKind::Server || databases.runs_statement(*span));
         ids.extend(served.map(|span| format!("{:032x}", span.trace_id())));
         Ok(())
@@ -136,7 +136,7 @@ fn served_traces(store: &Path, context: &Context) -> io::Result<BTreeSet<String>
 fn has_tests_or_statements(store: &Path, context: &Context) -> io::Result<bool> {
     let inputs = Inputs::new(&[store.display().to_string()]);
     let folded = pipeline::fold_traces(&inputs, context, bool::default, |has_them, spans| {
-        let databases = crate::calls::Databases::new(spans);
+        let databases = causet_traces::calls::Databases::new(spans);
         *has_them |= spans.key(TestRuns::NAME_KEY).is_some() || spans.iter().any(|span| databases.runs_statement(span));
         Ok(())
     });

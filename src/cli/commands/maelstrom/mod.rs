@@ -10,14 +10,14 @@ mod store;
 use super::trial;
 use crate::cli::args::{Global, Reporting};
 use crate::cli::limits;
-use crate::formats::json_text;
-use crate::harness::workloads::{self, KeyUse, StandardWorkload};
-use crate::harness::{ClusterUnderTest, Conducted, Disruption, TrialPlan};
-use crate::maelstrom::{LatencyDistribution, MaelstromCluster, NodeProgram, NodeWatch, Topology};
-use crate::node::Response;
-use crate::pipeline::{CheckOptions, ClusterTest, Context, Guarantee};
 use causet_checkers::history::Value;
+use causet_formats::json_text;
+use causet_harness::maelstrom::{LatencyDistribution, MaelstromCluster, NodeProgram, NodeWatch, Topology};
+use causet_harness::runner::workloads::{self, KeyUse, StandardWorkload};
+use causet_harness::runner::{ClusterUnderTest, Conducted, Disruption, TrialPlan};
+use causet_pipeline::{CheckOptions, ClusterTest, Context, Guarantee};
 use causet_report::outcome::{Answer, InputError, RemarkKind, Report};
+use causet_systems::node::Response;
 use std::ffi::OsString;
 use std::path::{Path, PathBuf};
 use std::sync::{Arc, Mutex};
@@ -192,7 +192,7 @@ pub(in crate::cli) fn run(what: &What, global: &Global) -> Result<u8, String> {
     let program = args.program()?;
     let mut trial = args.trial(&program)?;
     let request = CheckOptions { properties: args.properties(trial.clients.max(program.nodes)), ..args.model() };
-    crate::pipeline::CheckRequest::from(request.clone()).validate()?;
+    request.validate()?;
     trial.out = store::folder(args.out.as_deref(), args.workload.id)?;
     let page = trial.out.join(store::PAGE).display().to_string();
     let mut reporting = args.reporting.clone();
@@ -373,7 +373,7 @@ impl Arguments {
         });
         run.failures.extend(amended.err());
         let mut report = trial::check(&test.checked_by(options.into()), run, context);
-        let history = trial.out.join(crate::harness::HISTORY_FILE).display().to_string();
+        let history = trial.out.join(causet_harness::runner::HISTORY_FILE).display().to_string();
         remarks.into_iter().for_each(|(kind, text)| report.remark(&history, kind, [text]));
         report
     }

@@ -1,9 +1,8 @@
 //! The folder `store`, which has the results of each test, and the web server that shows it.
 
 use crate::cli::notes;
-use crate::harness::RunClock;
-use crate::report::moment;
-use causet_harness::runner::OutFolder;
+use causet_harness::runner::{OutFolder, RunClock};
+use causet_render::moment;
 use std::fs::{self, File};
 use std::io::{self, BufRead, BufReader, Read, Write};
 use std::net::{IpAddr, TcpListener, TcpStream};

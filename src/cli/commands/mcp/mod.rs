@@ -15,9 +15,9 @@ use crate::cli::args::{self, Global};
 use crate::cli::limits;
 use crate::cli::notes::note;
 use crate::cli::serving::{self, Served};
-use crate::formats::input::{is_backend, not_a_glob};
-use crate::pipeline::Inputs;
-use crate::pipeline::explorer::check_inputs;
+use causet_formats::input::{is_backend, not_a_glob};
+use causet_pipeline::Inputs;
+use causet_pipeline::explorer::check_inputs;
 use std::path::Path;
 
 const MIN_ANSWER_BYTES: usize = 1000;
@@ -43,7 +43,7 @@ pub(in crate::cli) struct Arguments {
 }
 
 fn answer_size(text: &str) -> Result<usize, String> {
-    let bytes = usize::try_from(crate::units::size(text)?).unwrap_or(usize::MAX);
+    let bytes = usize::try_from(causet_report::units::size(text)?).unwrap_or(usize::MAX);
     if bytes < MIN_ANSWER_BYTES { Err("expected at least 1KB".to_owned()) } else { Ok(bytes) }
 }
 

@@ -3,14 +3,14 @@
 use super::arguments::ToolArguments;
 use super::spans;
 use crate::cli::{args, passwords};
-use crate::formats::input::{self, InputPlace};
-use crate::pipeline::explorer::{Explorer, Scope};
-use crate::pipeline::{self, CheckRequest, DiffOptions, Inputs, RaceOptions};
-use crate::registry::no_such;
-use crate::report::{self, Look};
+use causet_formats::input::{self, InputPlace};
 use causet_gate::config::Loaded;
 use causet_gate::rules::rules;
+use causet_pipeline::explorer::{Explorer, Scope};
+use causet_pipeline::{self as pipeline, CheckOptions, DiffOptions, Inputs, RaceOptions};
+use causet_render::{self as report, Look};
 use causet_report::outcome::Report;
+use causet_report::registry::no_such;
 use std::sync::Arc;
 
 const DEFAULT_ROWS: usize = 15;
@@ -76,7 +76,7 @@ impl<'a> Question<'a> {
         }
 
         let look = Look { limit: Some(self.limit), verbosity, ..Look::default() };
-        let text = report::by_id("text").ok_or("there is no text report")?.text(report, &look);
+        let text = report::by_id("text").ok_or("there is no text report")?.render(report, &look);
         let text = text.replace("(--limit 0 shows all)", "(a higher `limit` shows more)");
         Ok(format!("{}\n{text}", report::headline(report)))
     }
@@ -158,7 +158,7 @@ pub(super) fn find_races(question: &Question<'_>) -> Result<String, String> {
     let mut options = RaceOptions::configured(question.configuration).unwrap_or_default();
     options.predict |= question.arguments.predict;
 
-    let report = pipeline::verbs::races(inputs, &options, context);
+    let report = pipeline::races(inputs, &options, context);
     question.text(&question.explorer.concealed(Ok(report), context)?, 0)
 }
 
@@ -181,18 +181,18 @@ pub(super) fn check_history(question: &Question<'_>) -> Result<String, String> {
     let ToolArguments { model, property, .. } = question.arguments;
 
     // The request has no program, so the name of a model can only be that of a built-in one.
-    let mut request = filled!(CheckRequest { follows_workload: property.is_none(), ..CheckRequest::default() });
-    request.options.model.clone_from(model);
+    let mut request = filled!(CheckOptions { follows_workload: property.is_none(), ..CheckOptions::default() });
+    request.model.clone_from(model);
     if let Some(property) = property {
-        request.options.properties = vec![property.clone()];
+        request.properties = vec![property.clone()];
     }
 
     let rules = rules(question.configuration)
         .map_err(|errors| errors.iter().map(|error| format!("{error}\n")).collect::<String>())?;
     let takes_private_values = !rules.is_empty() && !context.privacy().shows_values();
-    request.options.rules = Arc::new(rules);
+    request.rules = Arc::new(rules);
 
-    let report = request.judge_each(inputs, context, |_| {});
+    let report = causet_pipeline::check_each(inputs, &request, context, |_| {});
     if takes_private_values && report.errors.is_empty() && report.inputs.iter().any(|input| input.spans > 0) {
         let reason = "[extract] may take keys and values from private attributes, so the details need --show-values";
         return Ok(format!("{}\n{reason}\n", report::headline(&report)));

@@ -1,8 +1,8 @@
 //! Traces and spans as text for an agent: with the ids that its next call needs, and without bars.
 
-use crate::report::{moment, tame};
-use crate::units::show_duration;
+use causet_render::{moment, tame};
 use causet_report::outcome::{Exhibits, Finding, Pairs, Report, ShownSpan};
+use causet_report::units::show_duration;
 
 /// So many steps of the critical path and failed spans precede the tree, which may not fit into one answer.
 const HIGHLIGHTS: usize = 5;

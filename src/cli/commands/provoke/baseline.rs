@@ -1,13 +1,13 @@
 //! The baseline and the suppressions for provoked races.
 
 use crate::cli::args::Configuration;
-use crate::gate::baseline::KnownIssues;
-use crate::pipeline::plan::Plan;
-use crate::pipeline::{Context, OutputFile};
-use crate::units::counted;
+use causet_gate::baseline::KnownIssues;
 use causet_gate::config;
+use causet_pipeline::plan::Plan;
+use causet_pipeline::{Context, OutputFile};
 use causet_provoke::ReleasedForms;
 use causet_report::outcome::{Excuse, ExcuseKind, Gate, InputError, Issue, Report, Warning};
+use causet_report::units::counted;
 use std::collections::BTreeMap;
 
 /// The `check` of an entry that has the operations and the worst harm of its race, and so accepts no other. Those of 0.1.4 have none.
@@ -117,6 +117,6 @@ pub(super) fn update(plan: &mut Plan, report: &mut Report, context: &Context) ->
     let added = baseline.entries.len().saturating_sub(known) as u64;
     context.note(&format!("added {} to {}", counted(added, "race"), path.display()));
 
-    baseline.excuse_in(report);
+    baseline.excuse(report);
     Ok(())
 }

@@ -3,10 +3,10 @@
 use super::{Arguments, ContextObserver, NAME, add_gap, note_search};
 use crate::cli::job;
 use crate::cli::recorders::RecorderFolder;
-use crate::pipeline::Context;
-use crate::units::counted;
+use causet_pipeline::Context;
 use causet_provoke::{ReleasedForms, TestOptions, search_in_tests};
 use causet_report::outcome::{Answer, Coverage, Gate, Judge, OmissionEffect, Report};
+use causet_report::units::counted;
 use std::collections::BTreeSet;
 use std::io;
 use std::process::Command;

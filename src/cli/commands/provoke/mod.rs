@@ -8,9 +8,9 @@ mod traffic;
 use super::analyze::quoted;
 use crate::cli::args::{self, Global};
 use crate::cli::{job, limits, output};
-use crate::pipeline::{Context, Done};
-use crate::probe::DatabaseUrl;
 use baseline::Stage;
+use causet_harness::probe::DatabaseUrl;
+use causet_pipeline::{Context, Done};
 use causet_provoke::{
     Observer, Provocation, ProvokeError, ReleasedForms, Restoration, ScratchDatabase, SearchOptions, SearchedPairs,
 };
@@ -81,7 +81,7 @@ pub(in crate::cli) struct Arguments {
     update_baseline: bool,
     /// Before the final restore, wait until background jobs have written nothing for this long; give up after five
     /// times as long
-    #[arg(long, value_name = "DURATION", value_parser = crate::units::duration, default_value = "6s", requires = "database")]
+    #[arg(long, value_name = "DURATION", value_parser = causet_report::units::duration, default_value = "6s", requires = "database")]
     wait_for_jobs: Duration,
     /// Only restore the database after a run that was killed
     #[arg(long, conflicts_with = "update_baseline", requires = "database")]
@@ -332,7 +332,7 @@ fn why_no_pair(requests: u64) -> String {
         return "no request came through the proxy; the test must use BASE_URL, or the port of --listen".to_owned();
     }
 
-    let requests = crate::units::counted(requests, "request");
+    let requests = causet_report::units::counted(requests, "request");
     format!("none of {requests} wrote to this database; is it the one that the application uses?")
 }
 

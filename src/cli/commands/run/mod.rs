@@ -14,10 +14,9 @@ use super::trial::{self, TrialArguments};
 use crate::cli::args::Global;
 use crate::cli::ids::Ids;
 use crate::cli::limits;
-use crate::harness::{ClusterUnderTest, Disruption, OperationSource, TrialPlan, workloads};
-use crate::maelstrom::{MaelstromCluster, NodeProgram, Topology};
-use crate::pipeline::{ClusterTest, Context, Guarantee};
-use causet_harness::runner::OutFolder;
+use causet_harness::maelstrom::{MaelstromCluster, NodeProgram, Topology};
+use causet_harness::runner::{ClusterUnderTest, Disruption, OperationSource, OutFolder, TrialPlan, workloads};
+use causet_pipeline::{ClusterTest, Context, Guarantee};
 use causet_report::outcome::{Answer, InputError, RemarkKind, Report};
 use std::ffi::OsString;
 use std::path::{Path, PathBuf};
@@ -126,7 +125,7 @@ fn perform(setup: Setup, args: &Arguments, context: &Context) -> Result<Report, 
     };
     let to_shrink = args.shrink.map(|budget| (budget, run.clone()));
     let mut report = trial::check(&test, run, context);
-    let history = test.trial.out.join(crate::harness::HISTORY_FILE).display().to_string();
+    let history = test.trial.out.join(causet_harness::runner::HISTORY_FILE).display().to_string();
     report.remark(&history, RemarkKind::Warning, warning);
     if matches!(report.answer(), Some(Answer::Holds | Answer::Unknown)) {
         report.remark(&history, RemarkKind::Warning, caveat);
@@ -168,7 +167,7 @@ fn setup_of_system(args: &Arguments) -> Result<Setup, String> {
 
 /// The faults for a system: `all` are those that it tolerates.
 #[cfg(feature = "serve")]
-fn faults_of(about: &crate::node::SystemInfo, args: &Arguments) -> Result<Vec<Disruption>, String> {
+fn faults_of(about: &causet_systems::node::SystemInfo, args: &Arguments) -> Result<Vec<Disruption>, String> {
     let mut faults = Disruption::parse_list(args.faults.as_deref().unwrap_or("none"))?;
     if faults.contains(&Disruption::Membership) && !about.serves_membership_changes() {
         return Err("of the real servers, only those of raft and cache can change their members".to_owned());
@@ -189,7 +188,7 @@ fn faults_of(about: &crate::node::SystemInfo, args: &Arguments) -> Result<Vec<Di
 
 #[cfg(feature = "serve")]
 fn system(id: &str, args: &Arguments) -> Result<Setup, String> {
-    use crate::lab::files::{mutant_of, workload_of};
+    use causet_lab::files::{mutant_of, workload_of};
     let system = super::serve::system(id).map_err(|error| super::simulate::or_program(id, "run", error))?;
     let about = system.about();
     if args.latency.is_some() || args.topology.is_some() || !args.arguments.is_empty() {
@@ -200,7 +199,7 @@ fn system(id: &str, args: &Arguments) -> Result<Setup, String> {
     let (faults, members) = (faults_of(about, args)?, usize::from(args.nodes.unwrap_or(3)));
     // A spare server joins with an empty folder.
     let has_spare = faults.contains(&Disruption::Membership);
-    let mut cluster = crate::served::ServedCluster::new(program, about, members + usize::from(has_spare));
+    let mut cluster = causet_harness::served::ServedCluster::new(program, about, members + usize::from(has_spare));
     cluster.initial_members = has_spare.then_some(members);
     cluster.options = super::serve::system_options(about, &args.option)?;
     cluster.mutant = args.mutant.as_deref().map(|id| mutant_of(system, id)).transpose()?;
@@ -221,7 +220,7 @@ fn system(id: &str, args: &Arguments) -> Result<Setup, String> {
     let trial = filled!(TrialPlan { faults, ..args.trial.trial_with_readers(id, SYSTEM_RATE, cluster.nodes().len()) });
     let source = workloads::SystemWorkload::new(about, *workload, args.trial.keys.unwrap_or(5));
     let test = args.trial.with_model(ClusterTest::new(trial, workload.id, guarantee))?;
-    let caveat = cluster.mutant.map(|mutant| crate::lab::known_bug::missed_bug_hint(id, mutant));
+    let caveat = cluster.mutant.map(|mutant| causet_lab::known_bug::missed_bug_hint(id, mutant));
     Ok(Setup { test, cluster: Box::new(cluster), source: Box::new(source), caveat, warning: None })
 }
 

@@ -1,9 +1,9 @@
 //! The collector as the receiver of the spans that the nodes of a cluster file export.
 
-use crate::collect::{Addresses, BackgroundCollector};
-use crate::formats;
-use crate::namespaced::{OTLP_GRPC_PORT, OTLP_HTTP_PORT, SpanReceiver};
-use crate::pipeline::{Context, Data, Inputs, read};
+use causet_collect::{Addresses, BackgroundCollector};
+use causet_formats as formats;
+use causet_harness::namespaced::{OTLP_GRPC_PORT, OTLP_HTTP_PORT, SpanReceiver};
+use causet_pipeline::{Context, Data, Inputs, read};
 use std::fs::File;
 use std::io::{BufWriter, Write};
 use std::net::{IpAddr, SocketAddr};

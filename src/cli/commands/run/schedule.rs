@@ -1,7 +1,7 @@
 //! `schedule.toml`: what `causet run --shrink` leaves, and `causet run --replay` reads.
 
-use crate::harness::{RunSchedule, ScheduledFault, ScheduledOperation};
 use causet_formats::edited::{parse_toml, read_text};
+use causet_harness::runner::{RunSchedule, ScheduledFault, ScheduledOperation};
 use causet_report::outcome::ShrunkRun;
 use serde::{Deserialize, Serialize};
 use std::path::Path;

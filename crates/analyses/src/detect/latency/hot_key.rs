@@ -4,7 +4,6 @@ use crate::calls::Databases;
 use crate::detect::prelude::*;
 use crate::statistics::collected;
 use crate::store::{Any, SpanStore, StoredSpan, Sym};
-use causet_report::compat::quoted_key;
 use causet_report::outcome::Quotation;
 use causet_traces::semconv;
 use std::collections::BTreeMap;
@@ -52,13 +51,12 @@ fn judge(tally: &Tally, _: &Tally, thresholds: &Thresholds) -> Vec<Finding> {
 
         let key = Quotation { attribute: None, value: (*key).to_owned() };
         let title = format!("{:.0} % of {} calls have the key {key}", share * 100.0, counts.calls);
-        let evidence = vec![
-            evidence("share", share, "ratio"),
-            evidence("calls", counts.calls as f64, "spans"),
-            quoted_key(&key, affected),
-        ];
+        let evidence = vec![evidence("share", share, "ratio"), evidence("calls", counts.calls as f64, "spans")];
         let counts = Counts { found, ..Counts::default() };
-        is_hot.then(|| finding(&DETECTOR, [service, operation], &counts, (severity, title, evidence)))
+        is_hot.then(|| Finding {
+            quotations: vec![key],
+            ..finding(&DETECTOR, [service, operation], &counts, (severity, title, evidence))
+        })
     };
     tally.0.iter().filter_map(hot).collect()
 }

@@ -61,7 +61,12 @@ impl StoreName {
         let name = path.file_name()?.to_str()?;
         [FileKind::Damaged, FileKind::Logs, FileKind::Segment, FileKind::Parquet].into_iter().find_map(|kind| {
             let time = name.strip_prefix("traces-")?.strip_suffix(kind.suffix())?;
-            let time = DateTime::strptime(TIME, time).ok()?.to_zoned(TimeZone::UTC).ok()?.timestamp().as_millisecond();
+            let time = DateTime::strptime(TIME, time)
+                .ok()?
+                .to_zoned_datetime(TimeZone::UTC)
+                .ok()?
+                .timestamp()
+                .as_millisecond();
             Some(Self { time, kind }).filter(|parsed| parsed.file_name() == name)
         })
     }

@@ -11,7 +11,7 @@ mod scatter;
 
 use super::splits::{self, Splits};
 use super::{Division, Engine, Output, Round, Source, Task, from_json, replies, to_json, verify};
-use crate::{CheckRequest, Context, Inputs};
+use crate::{CheckOptions, Context, Inputs};
 use causet_checkers::history::Value;
 use causet_checkers::models;
 use causet_checkers::order::Sort;
@@ -29,7 +29,7 @@ enum Order {
     Check(Vec<Plan>),
 }
 
-pub(super) fn work(request: &CheckRequest, task: &Task<'_>) -> Result<Output, String> {
+pub(super) fn work(request: &CheckOptions, task: &Task<'_>) -> Result<Output, String> {
     match from_json(task.order)? {
         Order::Scatter { partitions } => {
             let merges = task.context.reading().merges;
@@ -44,12 +44,12 @@ pub(super) fn work(request: &CheckRequest, task: &Task<'_>) -> Result<Output, St
 /// # Errors
 /// If a history can't be split by key, a task fails, or data is lost on the way.
 pub fn check(
-    request: &CheckRequest,
+    request: &CheckOptions,
     inputs: &Inputs,
     (engine, division): (&mut dyn Engine, Division),
     context: &Context,
 ) -> Result<Report, String> {
-    plan::refuse_options(&request.options)?;
+    plan::refuse_options(request)?;
     plan::refuse_program(request, context)?;
     let mut splits = Splits::default();
     splits.add(inputs, false, division, context)?;

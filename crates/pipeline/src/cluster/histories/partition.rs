@@ -6,7 +6,7 @@ use crate::check::request::Source;
 use crate::check::suggest::renamed;
 use crate::cluster::splits::Shift;
 use crate::cluster::{Task, from_block};
-use crate::{CheckOptions, CheckRequest, Context};
+use crate::{CheckOptions, Context};
 use causet_checkers::history::{History, Value};
 use causet_checkers::order::Sort;
 use causet_checkers::{Query, prepare};
@@ -68,7 +68,7 @@ pub(super) struct Checked {
     pub errors: Vec<InputError>,
 }
 
-pub(super) fn check(request: &CheckRequest, plans: &[Plan], task: &Task<'_>) -> Result<Vec<Checked>, String> {
+pub(super) fn check(request: &CheckOptions, plans: &[Plan], task: &Task<'_>) -> Result<Vec<Checked>, String> {
     let mut blocks: BTreeMap<PartId, &[u8]> = BTreeMap::new();
     for bytes in task.blocks {
         // The id is the first field.
@@ -115,8 +115,8 @@ impl Gathered {
         Ok(all)
     }
 
-    fn check(&self, plan: &Plan, request: &CheckRequest, context: &Context) -> Result<Checked, String> {
-        let (options, program) = (&request.options, request.program.as_ref());
+    fn check(&self, plan: &Plan, request: &CheckOptions, context: &Context) -> Result<Checked, String> {
+        let (options, program) = (request, request.program.as_ref());
         if self.rows.is_empty() {
             return Ok(Checked::default());
         }

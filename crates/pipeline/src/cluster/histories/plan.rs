@@ -13,7 +13,7 @@ use crate::check::request::{Source, known_as};
 use crate::check::suggest::renamed;
 use crate::check::workload::Workload;
 use crate::cluster::splits::{Shift, Survey};
-use crate::{CheckOptions, CheckRequest, Context, Data};
+use crate::{CheckOptions, Context, Data};
 use causet_checkers::history::{History, Operation, Status, Value};
 use causet_checkers::models::{self, ModelEntry};
 use causet_checkers::{Caveat, Query, prepare, properties};
@@ -69,10 +69,10 @@ pub(super) fn refuse_options(options: &CheckOptions) -> Result<(), String> {
 }
 
 /// Refuses a model of the user's that the executors can't start, or whose parts are not the keys.
-pub(super) fn refuse_program(request: &CheckRequest, context: &Context) -> Result<(), String> {
+pub(super) fn refuse_program(request: &CheckOptions, context: &Context) -> Result<(), String> {
     match &request.program {
         Some(program) if program.is_parent() => Err(refusal("the model is on standard input and output")),
-        Some(program) if request.options.try_out(program, context)? => {
+        Some(program) if request.try_out(program, context)? => {
             Err(refusal(&format!("{} has its own `partition`", program.described())))
         }
         _ => Ok(()),
@@ -91,7 +91,7 @@ struct Piece {
 
 /// The plans for the histories that need a search. The results of the others, and all remarks, go into the report.
 pub(super) fn plan(
-    request: &CheckRequest,
+    request: &CheckOptions,
     survey: Survey<Scattered>,
     partitions: usize,
     context: &Context,
@@ -118,12 +118,12 @@ pub(super) fn plan(
         data.merge_histories();
         files = vec![&pieces[..]];
     }
-    let mut report = data.new_report("check");
+    let mut report = data.report("check");
     // A file without operations has a result too, which does not pass.
     let with_history: BTreeSet<usize> = data.histories.iter().map(|(input, _)| *input).collect();
     for (at, account) in data.inputs.iter().enumerate().filter(|_| data.merged.is_none()) {
         if (account.state == InputState::Read || !account.format.is_empty()) && !with_history.contains(&at) {
-            report.append(request.judge(&Data { traces: vec![account.clone()], ..Data::default() }, context));
+            report.append(crate::check(&Data { traces: vec![account.clone()], ..Data::default() }, request, context));
         }
     }
     let (mut planned, mut clients) = (Vec::new(), SingleClients::default());
@@ -168,12 +168,12 @@ impl Whole<'_> {
 
     fn plan(
         &self,
-        request: &CheckRequest,
+        request: &CheckOptions,
         specimens: &History,
         context: &Context,
         report: &mut Report,
     ) -> Result<Option<Plan>, String> {
-        let (input, mut options) = (&self.account.path, request.options.clone());
+        let (input, mut options) = (&self.account.path, request.clone());
         if self.pieces.iter().any(|piece| piece.outline.is_of_run) || request.of_recorded_run(input, report).is_some() {
             return Err(refusal("the history of a test run is checked as a whole for what its workload promises"));
         }

@@ -122,7 +122,7 @@ pub(super) fn analysis(
     let mut read: splits::Survey<Scattered> =
         splits.survey(engine, (to_json(&Order::Scatter { partitions })?, division), inputs.strict, context)?;
     let mut agreed = Agreed::new(job, &read, division, partitions, context)?;
-    let mut report = Report { fail_on: options.fail_on, ..read.data.new_report(job.command()) };
+    let mut report = Report { fail_on: options.fail_on, ..read.data.report(job.command()) };
     let mut folded = Folded::default();
     if read.contents.iter().any(|split| split.spans > 0) {
         if let Some(by) = job.by {

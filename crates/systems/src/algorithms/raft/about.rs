@@ -57,9 +57,9 @@ pub(super) static ABOUT: SystemInfo = SystemInfo {
         HEARTBEAT,
         ELECTION_TIMEOUT,
     ],
-    workloads: &[MIXED, APPEND, READS],
+    workloads: &[MIXED, APPEND, READS, MULTI_KEY, EXPIRY, TRANSACTIONS],
     invariants: invariants::ALL,
-    mutants: mutants::OF_ANY_MACHINE,
+    mutants: mutants::ALL,
     roles: &[LEADER],
     tolerates: TOLERATED_WITH_MEMBERSHIP,
     triggers: &["vote", "elected", "append", "ack", "commit", "snapshot", "installed", "members"],
@@ -68,6 +68,3 @@ pub(super) static ABOUT: SystemInfo = SystemInfo {
     reconfigure,
     ..SystemInfo::EMPTY
 };
-
-pub(super) static MULTI_KEY_ABOUT: SystemInfo =
-    SystemInfo { workloads: &[MIXED, APPEND, READS, MULTI_KEY, EXPIRY, TRANSACTIONS], mutants: mutants::ALL, ..ABOUT };

@@ -472,18 +472,18 @@ impl<S: StateMachine> Process for Server<S> {
     }
 }
 
-type Raft<S> = Algorithm<Server<S>, SessionClient<Message<S>, Record<S>>, Invariants<S>>;
+/// The servers, clients and invariants of Raft on a state machine.
+pub type Raft<S> = Algorithm<Server<S>, SessionClient<Message<S>, Record<S>>, Invariants<S>>;
 
 fn client<S: StateMachine>(setup: &Setup) -> SessionClient<Message<S>, Record<S>> {
     let spread = setup.has(&mutants::FOLLOWER_READ) || Options::new(setup).reads == Reads::Follower;
     SessionClient::new(setup, spread)
 }
 
-/// Raft on a [`Kv`], whose operations have one key each. The system `raft` of the command line also has atomic
-/// operations on several keys, and this one can't read a log that contains them.
-pub static SYSTEM: Algorithm<Server, SessionClient<Message, Record>, Invariants> =
-    Algorithm { about: &ABOUT, server: Server::new, client, watch: Invariants::new };
+/// Raft on a state machine.
+pub const fn system<S: StateMachine>() -> Raft<S> {
+    Algorithm { about: &ABOUT, server: Server::new, client, watch: Invariants::new }
+}
 
-/// The system `raft`.
-pub(crate) static MULTI_KEY_SYSTEM: Raft<common::multi_key::MultiKv> =
-    Algorithm { about: &about::MULTI_KEY_ABOUT, server: Server::new, client, watch: Invariants::new };
+/// The system `raft`: a key-value store with atomic operations on several keys.
+pub static SYSTEM: Raft<common::multi_key::MultiKv> = system();

@@ -220,6 +220,3 @@ known_bugs! { "raft"
         source: "a classic of applying entries in a batch whose reads don't see its writes",
     }
 }
-
-/// Without the last two bugs, which need a state machine with expiry and transactions.
-pub(super) static OF_ANY_MACHINE: &[&crate::node::Mutant] = ALL.split_at(ALL.len() - 2).0;

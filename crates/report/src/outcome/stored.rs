@@ -1,0 +1,67 @@
+//! Reads the reports of earlier releases, which have in their texts what is now in fields.
+
+use super::gate::ROW_MARK;
+use super::{Analysis, Bottleneck, Expectation, ExpectationKind, Gap, Gate, PairOutcome, WaitKind, fingerprint};
+use serde::{Deserialize, Deserializer};
+
+pub(super) fn gate<'de, D: Deserializer<'de>>(from: D) -> Result<Option<Gate>, D::Error> {
+    let mut gate = Option::<Gate>::deserialize(from)?;
+    if let Some(gate) = &mut gate {
+        gate.expectations.iter_mut().filter(|expectation| expectation.lines.is_empty()).for_each(split_detail);
+        gate.gaps.iter_mut().filter(|gap| gap.line.is_none()).for_each(find_line);
+    }
+    Ok(gate)
+}
+
+pub(super) fn analysis<'de, D: Deserializer<'de>>(from: D) -> Result<Analysis, D::Error> {
+    let mut analysis = Analysis::deserialize(from)?;
+    let rows = analysis.tables.iter_mut().flat_map(|tables| &mut tables.critical_path);
+    rows.filter(|row| row.name.is_empty()).for_each(split_label);
+    Ok(analysis)
+}
+
+/// `detail` has the summary, its condition and the rows of its timeline in one line.
+fn split_detail(expectation: &mut Expectation) {
+    expectation.kind = kind_of(expectation);
+
+    let (rows, sentences): (Vec<&str>, Vec<&str>) =
+        expectation.detail.split(ROW_MARK).partition(|part| part.starts_with("  "));
+    let summary = sentences.concat();
+    let before = format!("; {} ", expectation.answer.id());
+    expectation.condition = summary.rfind(&format!("{before}if `")).map(|at| summary[at + before.len()..].to_owned());
+
+    if expectation.kind == ExpectationKind::Handler {
+        expectation.lines = expectation.detail.split(Expectation::LINE_SEPARATOR).map(str::to_owned).collect();
+    } else {
+        expectation.lines = vec![summary];
+        expectation.timeline = rows.into_iter().map(str::to_owned).collect();
+    }
+}
+
+fn kind_of(expectation: &Expectation) -> ExpectationKind {
+    let Expectation { name, expression, line, .. } = expectation;
+    let is_of_structure = expression == Expectation::STRUCTURE;
+    match line {
+        0 if PairOutcome::RACES.iter().any(|outcome| outcome.id() == name) => ExpectationKind::Provoked,
+        0 if expectation.fingerprint == fingerprint(&["race", name, expression]) => ExpectationKind::Race,
+        0 if is_of_structure => ExpectationKind::Tests,
+        _ if is_of_structure => ExpectationKind::Handler,
+        _ => ExpectationKind::Configured,
+    }
+}
+
+/// A place is such as `causet.toml, line 5, column 11`.
+fn find_line(gap: &mut Gap) {
+    let position = gap.place.split_once(", line ").map(|(_, position)| position);
+    gap.line = position.and_then(|position| position.split(',').next()?.parse().ok());
+}
+
+/// A label is such as `[queue] GET → cart`.
+fn split_label(row: &mut Bottleneck) {
+    row.gap = WaitKind::ALL.into_iter().find(|gap| row.operation.starts_with(&WaitKind::label(Some(*gap), "")));
+    let call = &row.operation[WaitKind::label(row.gap, "").len()..];
+
+    let parts = call.rsplit_once(" → ");
+    row.name = parts.map_or(call, |(name, _)| name).to_owned();
+    row.peer = parts.map(|(_, peer)| peer.to_owned());
+}
