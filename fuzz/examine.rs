@@ -3,7 +3,7 @@
 
 use causet_analyses::compare::structure::MergedFile;
 use causet_checkers::history::History;
-use causet_formats::export_request::{Signal, Wire, count_items, decode_traces};
+use causet_formats::export_request::{Signal, Wire, count_items, decode_traces_within};
 use causet_formats::{Format, Reading, Source, Writes, by_id};
 use causet_gate::{self as gate, config};
 use causet_lab as lab;
@@ -39,7 +39,7 @@ pub fn examine(parser: &str, bytes: &[u8]) {
         "schema" => drop(DatabaseSchema::default().apply(&text())),
         "script" => drop(lab::Script::read(&text(), algorithms::by_id)),
         "run-file" => drop(lab::files::read_run_file(&text(), algorithms::by_id)),
-        "journal" => drop(causet_formats::journal::parse(bytes)),
+        "journal" => drop(causet_formats::journal::parse_while(bytes, &|| true)),
         "sidenotes" => {
             for is_edn in [true, false] {
                 let notes = causet_formats::sidenotes::Sidenotes::read(&mut Source::memory(bytes), is_edn);
@@ -57,7 +57,7 @@ pub fn examine(parser: &str, bytes: &[u8]) {
         "request" => {
             for wire in [Wire::Json, Wire::Protobuf] {
                 drop(count_items(bytes, wire, Signal::Logs));
-                if let Ok(request) = decode_traces(bytes.to_vec(), wire) {
+                if let Ok(request) = decode_traces_within(bytes.to_vec(), wire, &mut |_| Ok(()), |reason| reason) {
                     assert_eq!(
                         read(by_id("otlp-proto").expect("it is there"), &request.message).spans.len(),
                         request.spans.len()

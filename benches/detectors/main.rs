@@ -9,7 +9,7 @@
 //! `window_ns` of the fault. `labels.json` has for each case the faulty `service`, and whether it is a `core` service,
 //! whose faults are visible in traces. A window contains the traces that start in it.
 
-use causet_analyses::detect::{self, Settings, Tallies, View};
+use causet_analyses::detect::{Settings, Tallies, View};
 use causet_formats::{Reading, Source, recognise};
 use causet_report::outcome::Finding;
 use causet_traces::calls::Family;
@@ -142,7 +142,14 @@ impl Recording {
     fn look(&self, window: Window, reference: Option<&Tallies>) -> (usize, Vec<Finding>) {
         let store = self.store.clone().select(&self.within(&[window]));
         let graph = CausalGraph::new(&store);
-        (store.len(), detect::detect(&View::new(&store, &graph, &Settings::default()), reference, &Settings::default()))
+        (
+            store.len(),
+            Tallies::new(
+                &View::until(&store, &graph, &Settings::default(), &Default::default()).of_all_traces(true),
+                &Settings::default(),
+            )
+            .judge(reference, &Settings::default()),
+        )
     }
 }
 

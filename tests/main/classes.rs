@@ -1,7 +1,7 @@
 //! Shortcuts change no result: classes of spans, threads, tallies without rare operations, and remembered encodings.
 
 use crate::kit::{Desk, Draws, Launch, Random, causet};
-use causet_analyses::detect::{Settings, Tallies, View, detect};
+use causet_analyses::detect::{Settings, Tallies, View};
 use causet_traces::calls::{Failures, Family, Peers};
 use causet_traces::causal::CausalOutline;
 use causet_traces::store::{Any, NewEvent, NewSpan, SpanStore, StoreBuilder};
@@ -98,8 +98,8 @@ fn tallies_without_rare_operations_give_the_same_findings() {
 
         let store = random_store(seed, 400, 8, 100);
         let outline = CausalOutline::new(&store);
-        let view = View::new(&store, &outline, &settings);
-        let findings = detect(&view, reference.as_ref(), &settings);
+        let view = View::until(&store, &outline, &settings, &Default::default());
+        let findings = Tallies::new(&view.clone().of_all_traces(true), &settings).judge(reference.as_ref(), &settings);
         assert_eq!(findings, Tallies::new(&view, &settings).judge(reference.as_ref(), &settings), "seed {seed}");
         rules.extend(findings.into_iter().map(|finding| finding.rule));
     }

@@ -106,7 +106,11 @@ fn every_detector_fires_and_stays_silent() {
             assert!(reading.skipped.is_empty() && !reading.spans.is_empty(), "{id}: the example is not clean");
             let store = reading.spans.finish();
             let graph = CausalGraph::new(&store);
-            let findings = detect::detect(&View::new(&store, &graph, &Settings::default()), None, &Settings::default());
+            let findings = Tallies::new(
+                &View::until(&store, &graph, &Settings::default(), &Default::default()).of_all_traces(true),
+                &Settings::default(),
+            )
+            .judge(None, &Settings::default());
             assert_eq!(findings.iter().any(|finding| finding.rule == id), fires, "{id}");
         }
     }
@@ -117,12 +121,18 @@ fn detectors_are_quiet_where_all_is_well() {
     for (system, store) in recordings::normal_traffic() {
         assert!(store.len() > 1000, "{system}: {} spans", store.len());
         let graph = CausalGraph::new(store);
-        let view = View::new(store, &graph, &Settings::default());
-        let findings = detect::detect(&view, None, &Settings::default());
+        let view = View::until(store, &graph, &Settings::default(), &Default::default());
+        let findings =
+            Tallies::new(&view.clone().of_all_traces(true), &Settings::default()).judge(None, &Settings::default());
         assert_eq!(findings, [], "{system}");
         // Compared with itself, nothing has changed.
         let reference = Tallies::reference(store, graph.family(), |_| true);
-        assert_eq!(detect::detect(&view, Some(&reference), &Settings::default()), [], "{system}");
+        assert_eq!(
+            Tallies::new(&view.clone().of_all_traces(true), &Settings::default())
+                .judge(Some(&reference), &Settings::default()),
+            [],
+            "{system}"
+        );
     }
 }
 
@@ -154,7 +164,9 @@ fn tallies_of_parts_merge_into_that_of_the_whole() {
     ] {
         settings.set_text(text).unwrap();
     }
-    let tallies = |store: &SpanStore| Tallies::new(&View::new(store, &CausalGraph::new(store), &settings), &settings);
+    let tallies = |store: &SpanStore| {
+        Tallies::new(&View::until(store, &CausalGraph::new(store), &settings, &Default::default()), &settings)
+    };
     for (name, store) in stores {
         let whole = tallies(&store);
         let findings = whole.judge(None, &settings);

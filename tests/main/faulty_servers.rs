@@ -197,7 +197,10 @@ fn proposers_that_compete_are_no_cause() {
 }
 
 fn tallies(spans: &SpanStore, settings: &Settings, is_final: bool) -> Tallies {
-    Tallies::new(&View::new(spans, &CausalOutline::new(spans), settings).of_all_traces(is_final), settings)
+    Tallies::new(
+        &View::until(spans, &CausalOutline::new(spans), settings, &Default::default()).of_all_traces(is_final),
+        settings,
+    )
 }
 
 #[test]

@@ -43,7 +43,7 @@ fn every_stage_reports_progress() {
     let rides = "testdata/normal/rides.jsonl.zst";
     let data = pipeline::read(&Inputs::new([rides]), &context);
     pipeline::analyze(&data, &AnalyzeOptions::default(), &context).unwrap();
-    pipeline::convert(&data, causet_formats::by_id("dot").unwrap(), || Ok(std::io::sink()), &context).unwrap();
+    pipeline::convert(&data, causet_formats::by_id("dot").unwrap(), &[], || Ok(std::io::sink()), &context).unwrap();
     pipeline::check_each(&Inputs::new(["testdata/histories/kv"]), &CheckOptions::default(), &context, |_| {});
     let stages = std::mem::take(&mut *recorder.stages.lock().unwrap());
     let reading = format!("reading {rides}");
@@ -123,7 +123,7 @@ fn inputs() -> Vec<(&'static str, Vec<u8>)> {
                 let mut bytes = Vec::new();
                 let to = &mut bytes;
                 let traces = if matches!(id, "parquet" | "otlp-proto") { &more } else { &rides };
-                pipeline::convert(traces, format, move || Ok(to), &Context::default()).unwrap();
+                pipeline::convert(traces, format, &[], move || Ok(to), &Context::default()).unwrap();
                 bytes
             }
         };

@@ -84,7 +84,7 @@ fn spans_without_any_link_have_the_order_of_their_run() {
                 assert_eq!(pair.relation, expected, "seed {seed}: {first} and {second}");
             }
 
-            let found = comparer.concurrent(whole(first)).unwrap();
+            let (found, _) = comparer.concurrent(whole(first)).unwrap();
             let later = steps.iter().filter(|other| other.past.contains(&first)).count();
             assert_eq!([found.before, found.after], [step.past.len() as u64, later as u64], "seed {seed}: {first}");
         }

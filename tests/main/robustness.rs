@@ -163,9 +163,9 @@ fn compressed_streams_cut_before_their_first_byte_are_errors() {
         fs::write(&path, &whole[..cut]).unwrap();
         let place = formats::input::InputPlace::File { path: path.to_path_buf(), named: true, goes_on: false };
         let (mut stream, mut reading) = Default::default();
-        let loaded =
-            formats::input::load(&place, &[], &mut stream, Default::default(), &mut reading, Box::new(|_| true));
-        assert!(loaded.is_err(), "cut at {cut}");
+        let how = formats::input::Loading { format: None, ignore: &Default::default(), options: &Default::default() };
+        let (_, errors) = formats::input::load_all(&place, &[], &mut stream, &how, &mut reading, Box::new(|_| true));
+        assert!(!errors.is_empty(), "cut at {cut}");
     }
 }
 
@@ -393,21 +393,28 @@ fn real_files_damaged_at_random_are_read_as_far_as_they_go() {
     }
 }
 
-/// Reads the files of a new folder in order; returns their accounts, and the reading after the last history.
-fn read_folder(files: &[(&str, &str)]) -> (Vec<causet_report::outcome::InputAccount>, Reading) {
+/// Reads the files of a new folder in order; returns their accounts, the spans, and the last history.
+fn read_folder(
+    files: &[(&str, &str)],
+) -> (Vec<causet_report::outcome::InputAccount>, causet_traces::store::SpanStore, causet_checkers::history::History) {
     let folder = Desk::with(files);
     let (places, errors) =
         formats::input::expand(&[folder.to_str().unwrap().to_owned()], &Default::default(), &|| true);
     assert_eq!(errors, []);
-    let (mut stream, mut reading) = Default::default();
+    let (mut stream, mut reading, mut history) = (Default::default(), Reading::default(), None);
     let mut accounts = Vec::new();
     for (at, place) in places.iter().enumerate() {
         let rest = formats::input::continuation(&places[at + 1..]);
         let watch = Box::new(|_| true);
-        let loaded = formats::input::load(place, &rest, &mut stream, Default::default(), &mut reading, watch);
-        accounts.extend(loaded.unwrap());
+        let how = formats::input::Loading { format: None, ignore: &Default::default(), options: &Default::default() };
+        let (loaded, errors) = formats::input::load_all(place, &rest, &mut stream, &how, &mut reading, watch);
+        assert_eq!(errors, []);
+        for file in loaded {
+            accounts.push(file.account);
+            history = file.history.or(history);
+        }
     }
-    (accounts, reading)
+    (accounts, reading.spans.finish(), history.unwrap())
 }
 
 #[test]
@@ -423,11 +430,10 @@ fn a_rotated_history_is_one_history() {
         let parts = [&text[..first], &text[first..second], &text[second..]];
         let parts = if first == length - 1 { parts.map(|part| part.trim_matches('\n')) } else { parts };
         let files = [("h.jsonl.2", parts[0]), ("h.jsonl.1", parts[1]), ("h.jsonl", parts[2])];
-        let (accounts, reading) = read_folder(&files);
+        let (accounts, store, history) = read_folder(&files);
         let [account] = &accounts[..] else { panic!("{accounts:?}") };
         assert_eq!((account.operations, account.skipped.total()), (4, 1), "{first}: {:?}", account.skipped);
         assert!(account.path.ends_with("h.jsonl") && account.skipped.first()[0].position.contains("h.jsonl, line "));
-        let (store, history) = (reading.spans.finish(), reading.history.finish());
         for index in 0..4 {
             let position = causet_traces::store::ReadPosition::from_bits(history.position(index).unwrap());
             let (name, _, line) = store.place(position).unwrap();
@@ -441,7 +447,7 @@ fn a_rotated_history_is_one_history() {
 #[test]
 fn a_missing_file_of_a_rotated_log_is_reported() {
     let line = r#"{"process":"a","f":"read","output":1,"call":1,"return":2}"#;
-    let (accounts, _) = read_folder(&[("h.jsonl.3", line), ("h.jsonl.1", line), ("h.jsonl", line)]);
+    let (accounts, ..) = read_folder(&[("h.jsonl.3", line), ("h.jsonl.1", line), ("h.jsonl", line)]);
     let first = &accounts[0].skipped.first()[0];
     assert!(first.position.ends_with("h.jsonl.2") && first.reason.contains("missing"), "{first:?}");
 }

@@ -178,8 +178,8 @@ fn every_mutant_has_a_witness() {
 fn look_for_witness(system: &'static dyn System, mutant: &'static Mutant) -> Option<String> {
     let hard = |seed| Experiment::hard(system, seed, Some(mutant));
     let seed = (0..200u64).find_map(|chunk| {
-        let found = lab::search(hard, chunk * 50 + 1..=chunk * 50 + 50, &Stop::new(), || {});
+        let found = lab::search(hard, chunk * 50 + 1..=chunk * 50 + 50, &Stop::new(), || {}).0;
         found.failures.first().map(|failure| failure.seed)
     })?;
-    Some(files::run_file(&lab::shrink(&hard(seed))))
+    Some(files::run_file(&lab::shrink_while(&hard(seed), &|| true)))
 }

@@ -96,7 +96,7 @@ fn paced_transfers_of_many_pieces_survive_faults() {
 fn bytes(experiment: &Experiment) -> Vec<u8> {
     let (run, judgement) = lab::perform(experiment, Recording::Full, Shrink::Off);
     let mut bytes = Vec::new();
-    files::write_history_of(experiment, &run, &mut bytes).unwrap();
+    files::write_history(experiment, &run, &mut bytes).unwrap();
     files::write_truth(experiment, &run, &judgement, &mut bytes).unwrap();
     formats::by_id("otlp-json").unwrap().write_spans(&traces(experiment, &run), &mut bytes).unwrap();
     bytes.extend(files::run_file(experiment).into_bytes());
@@ -371,7 +371,7 @@ fn assert_none_is_accused(first_seed: u64, runs: u64, resized: fn(Experiment) ->
         let of = |seed| {
             resized(if seed % 2 == 0 { experiment(*system, seed) } else { Experiment::hard(*system, seed, None) })
         };
-        let found = lab::search(of, first_seed..=first_seed + runs - 1, &Stop::new(), || {});
+        let found = lab::search(of, first_seed..=first_seed + runs - 1, &Stop::new(), || {}).0;
         assert_eq!(found.seeds, runs);
         let failures: Vec<_> = found.failures.iter().map(|failure| (failure.seed, &failure.wrong)).collect();
         assert!(failures.is_empty(), "{}: {failures:?}", system.about().entry.id);
@@ -383,7 +383,7 @@ fn assert_none_is_accused(first_seed: u64, runs: u64, resized: fn(Experiment) ->
 #[test]
 fn a_late_restart_is_no_outage() {
     let clocks = algorithms::by_id("clocks").unwrap();
-    let found = lab::search(|seed| Experiment::hard(clocks, seed, None), 2922..=2922, &Stop::new(), || {});
+    let found = lab::search(|seed| Experiment::hard(clocks, seed, None), 2922..=2922, &Stop::new(), || {}).0;
     assert!(found.failures.is_empty(), "{:?}", found.failures);
 }
 
@@ -485,7 +485,7 @@ fn tolerated_faults_act() {
             let fault = faults::by_id(id).unwrap_or_else(|| panic!("there is no fault {id}"));
             let faults = FaultChoice::Kinds(vec![(fault, fault.knob.default)]);
             let of = |seed| Experiment { faults: faults.clone(), ..experiment(*system, seed) };
-            let found = lab::search(of, 1..=6, &Stop::new(), || {});
+            let found = lab::search(of, 1..=6, &Stop::new(), || {}).0;
             let (_, acted) = found.faults[id];
             assert!(acted > 0, "{}: {id} never acted", system.about().entry.id);
         }

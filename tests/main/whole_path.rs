@@ -65,7 +65,7 @@ fn check(data: &Data) -> Report {
 
 fn history_of(experiment: &Experiment, run: &Run) -> Data {
     let mut bytes = Vec::new();
-    files::write_history_of(experiment, run, &mut bytes).unwrap();
+    files::write_history(experiment, run, &mut bytes).unwrap();
     pipeline::read_bytes("operations.jsonl", &bytes, &Context::default())
 }
 

@@ -1,6 +1,6 @@
 //! The anomalies that were found, as data: reads that no order explains, and cycles of dependencies.
 
-use super::levels::{Anomaly, Level, LevelScope};
+use super::levels::{Anomaly, LevelScope};
 
 /// A read or write that is wrong in every order of the transactions.
 #[derive(Clone, Copy, Debug)]
@@ -92,11 +92,4 @@ pub(super) struct Cycle {
     pub(super) links: Vec<Link>,
     /// Whether no cycle of this kind has fewer transactions.
     pub(super) minimal: bool,
-}
-
-impl Level {
-    /// Whether this level forbids an anomaly that occurs in a scope.
-    pub fn excludes(&self, anomaly: Anomaly, scope: LevelScope) -> bool {
-        self.forbids.has(anomaly) && self.scope >= scope
-    }
 }

@@ -1,8 +1,8 @@
 //! What Causet concludes from many traces: overview, findings, differences and root causes.
 //!
 //! Invariant: it knows no format of traces and opens no file. Everything that judges returns data, never text.
-//!
-//! This crate is no API boundary: `causet` re-exports what is promised, and what is `#[doc(hidden)]` is not.
+
+#![allow(missing_docs, reason = "no type of this crate is part of the API")]
 
 #[macro_use]
 extern crate causet_report;

@@ -10,7 +10,6 @@ use std::sync::{Arc, mpsc};
 use std::thread::JoinHandle;
 
 /// A running collector. Dropping it stops it.
-#[doc(hidden)]
 pub struct BackgroundCollector {
     /// Where it listens.
     pub addresses: Addresses,
@@ -21,7 +20,6 @@ pub struct BackgroundCollector {
 
 /// What has arrived so far.
 #[derive(Clone, Copy)]
-#[doc(hidden)]
 pub struct Arrivals {
     pub spans: u64,
     pub rejected_spans: u64,
@@ -50,7 +48,6 @@ impl BackgroundCollector {
         Ok(running)
     }
 
-    #[doc(hidden)]
     pub fn arrivals(&self) -> Arrivals {
         Arrivals {
             spans: self.counters.spans.load(Ordering::Relaxed),

@@ -10,6 +10,7 @@
 //! A request is acknowledged when its spans are as durable as asked for. Memory is bounded: above the limit, senders are
 //! asked to retry. The store is a folder of files that every verb reads, also while it is written.
 
+#![allow(missing_docs, reason = "no type of this crate is part of the API")]
 #![expect(clippy::disallowed_methods, reason = "a server needs clocks and threads")]
 
 mod background;
@@ -25,7 +26,6 @@ pub mod view;
 
 pub use background::{Arrivals, BackgroundCollector};
 pub use live::Publish;
-#[doc(hidden)]
 pub use live::{LiveTraces, Snapshot};
 pub use receive::route::{ClusterConsistency, ClusterOptions, Route};
 pub use receive::tls::TlsOptions;

@@ -14,7 +14,6 @@ use std::net::{Ipv4Addr, SocketAddr};
 use std::sync::Arc;
 use tokio::sync::watch;
 
-#[doc(hidden)]
 pub struct Viewer {
     pub inputs: Inputs,
     /// The paths of normal traces, which analyses compare with.

@@ -22,7 +22,6 @@ const CLOSE: i64 = 250 * MILLISECOND;
 const MIN_PRESUMED: usize = 4;
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
-#[doc(hidden)]
 pub enum Trouble {
     Crash,
     Pause,
@@ -34,7 +33,6 @@ pub enum Trouble {
 }
 
 #[derive(Clone, Debug)]
-#[doc(hidden)]
 pub struct Disturbance {
     pub trouble: Trouble,
     /// As few nodes as take part in all its messages between servers.
@@ -51,7 +49,6 @@ pub struct Disturbance {
 }
 
 impl Disturbance {
-    #[doc(hidden)]
     pub fn overlaps(&self, from: i64, until: i64) -> bool {
         self.start <= until && self.end.is_none_or(|end| end >= from)
     }
@@ -63,7 +60,6 @@ impl Disturbance {
         self.nodes.contains(&node) || is_of_messages && self.messages.iter().any(has)
     }
 
-    #[doc(hidden)]
     pub fn window(&self, execution: &Execution<'_>) -> FaultWindow {
         let kind = match self.trouble {
             Trouble::Crash => "crash",
@@ -82,7 +78,6 @@ impl Disturbance {
 
 /// All disturbances of a run, by their start.
 #[derive(Default)]
-#[doc(hidden)]
 pub struct Disturbances(pub Vec<Disturbance>);
 
 /// Consecutive messages of a link with the same trouble.
@@ -96,7 +91,6 @@ struct Streak {
 }
 
 impl Disturbances {
-    #[doc(hidden)]
     pub fn of(execution: &Execution<'_>, stop: &Stop) -> Option<Self> {
         let patience = 5 * execution.latency + 3 * MILLISECOND;
         let faults = faults::faults(execution, stop)?;

@@ -12,7 +12,6 @@ use std::collections::{BTreeMap, BinaryHeap};
 
 /// A run, while its events are collected.
 #[derive(Default)]
-#[doc(hidden)]
 pub struct Draft<'a> {
     pub nodes: Vec<Participant>,
     pub events: Vec<Event<'a>>,
@@ -24,7 +23,6 @@ pub struct Draft<'a> {
 }
 
 impl<'a> Draft<'a> {
-    #[doc(hidden)]
     pub fn new(stop: &Stop) -> Self {
         Self { stop: stop.clone(), ..Self::default() }
     }
@@ -39,18 +37,15 @@ impl<'a> Draft<'a> {
         self.nodes.len() - 1
     }
 
-    #[doc(hidden)]
     pub fn find(&self, name: &str) -> Option<Party> {
         self.names.get(name).copied()
     }
 
-    #[doc(hidden)]
     pub fn activity(&mut self, activity: Activity) -> ActivityId {
         self.activities.push(activity);
         self.activities.len() - 1
     }
 
-    #[doc(hidden)]
     pub fn push(&mut self, mut event: Event<'a>) -> EventId {
         (event.time, event.slack) = (event.time.clamp(-MAX_TIME, MAX_TIME), event.slack.clamp(0, MAX_TIME / 4));
         self.events.push(event);

@@ -2,7 +2,6 @@
 
 use super::execution::{Act, EventId, Execution, Party};
 use causet_checkers::order::Sort;
-use causet_report::filled;
 use causet_report::outcome::{ExcerptEvent, ExcerptMessage, ExcerptNode, RunExcerpt, WhyBasis};
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -41,19 +40,18 @@ pub fn draw(
         let text = given.map_or_else(|| label_of(execution, id, &label), |(_, text)| text.clone());
         let (trace_id, span_id) = execution.span(id).unzip();
         let text = if event.is_presumed { format!("{text} (presumed)") } else { text };
-        excerpt.events.push(filled!(ExcerptEvent {
+        excerpt.events.push(ExcerptEvent {
             node: lane(event.node),
             time_ns: event.time,
             label: text,
             span_id,
             trace_id,
             seq: (execution.basis == WhyBasis::ExactEvents).then_some(event.seq),
-        }));
+        });
 
         let Some(to) = event.to.filter(|_| event.act == Act::Send) else { continue };
-        let message = |receive| {
-            filled!(ExcerptMessage { from: places[&id], to: receive, to_node: lane(to), label: label.clone() })
-        };
+        let message =
+            |receive| ExcerptMessage { from: places[&id], to: receive, to_node: lane(to), label: label.clone() };
         excerpt
             .messages
             .extend(execution.receipts(id).filter_map(|receive| places.get(&receive)).map(|at| message(Some(*at))));
@@ -62,8 +60,9 @@ pub fn draw(
         excerpt.messages.extend(is_lost.then(|| message(None)));
     }
 
-    let node = |node: &Party| {
-        filled!(ExcerptNode { name: execution.name(*node).to_owned(), is_client: execution.nodes[*node].is_client })
+    let node = |node: &Party| ExcerptNode {
+        name: execution.name(*node).to_owned(),
+        is_client: execution.nodes[*node].is_client,
     };
     excerpt.nodes = nodes.iter().map(node).collect();
     if let Some((first, last)) = places.keys().next().zip(places.keys().next_back()) {

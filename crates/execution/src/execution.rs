@@ -8,7 +8,6 @@ use std::collections::BTreeMap;
 
 /// A node's clock jumped, or has drifted.
 #[derive(Clone, Copy, Debug)]
-#[doc(hidden)]
 pub struct ClockChange {
     /// The first event after the change.
     pub event: EventId,
@@ -16,16 +15,11 @@ pub struct ClockChange {
     pub by: i64,
 }
 
-#[doc(hidden)]
 pub type EventId = usize;
-#[doc(hidden)]
 pub type Party = usize;
-#[doc(hidden)]
 pub type ActivityId = usize;
-#[doc(hidden)]
 pub type OperationId = usize;
 
-#[doc(hidden)]
 pub const MILLISECOND: i64 = 1_000_000;
 /// The maximum time from a receive to a send that it caused, where the records do not tell the cause.
 const PROMPT: i64 = 10 * MILLISECOND;
@@ -34,7 +28,6 @@ pub const MAX_TIME: i64 = i64::MAX / 4;
 
 /// What an event is. Events of a node at the same time and without a recorded order are in this order.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, PartialOrd, Ord)]
-#[doc(hidden)]
 pub enum Act {
     Call,
     Receive,
@@ -47,7 +40,6 @@ pub enum Act {
 }
 
 #[derive(Clone, Debug, Default)]
-#[doc(hidden)]
 pub struct Event<'a> {
     pub node: Party,
     pub incarnation: u64,
@@ -82,7 +74,6 @@ impl Event<'_> {
 }
 
 #[derive(Clone, Debug, Default)]
-#[doc(hidden)]
 pub struct Participant {
     pub name: String,
     pub is_client: bool,
@@ -94,7 +85,6 @@ pub struct Participant {
 
 /// A piece of work of one node: a span, or the handling of a message.
 #[derive(Clone, Copy, Debug, Default)]
-#[doc(hidden)]
 pub struct Activity {
     /// The activity of the same node that it is a part of.
     pub parent: Option<ActivityId>,
@@ -104,7 +94,6 @@ pub struct Activity {
     pub lacks_partner: bool,
 }
 
-#[doc(hidden)]
 pub struct Execution<'a> {
     pub basis: WhyBasis,
     pub nodes: Vec<Participant>,
@@ -200,7 +189,6 @@ impl<'a> Execution<'a> {
         event.peer.filter(|_| event.act == Act::Receive).map(|send| self.events[send].node)
     }
 
-    #[doc(hidden)]
     pub fn is_server(&self, node: Party) -> bool {
         !self.nodes[node].is_client
     }
@@ -244,12 +232,10 @@ impl<'a> Execution<'a> {
         start..self.events.partition_point(|event| event.time <= until).max(start)
     }
 
-    #[doc(hidden)]
     pub fn time(&self, event: EventId) -> i64 {
         self.events[event].time
     }
 
-    #[doc(hidden)]
     pub fn name(&self, node: Party) -> &str {
         &self.nodes[node].name
     }

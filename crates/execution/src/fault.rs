@@ -33,7 +33,6 @@ pub enum Flow {
 
 /// What a fault is attributed to.
 #[derive(Clone, Debug, PartialEq, Eq)]
-#[doc(hidden)]
 pub enum Extent {
     Server,
     /// The smaller side of a partition: the server, and these others. Each of them has the fault.

@@ -8,7 +8,6 @@ use std::io::{self, Read, Seek, Write};
 use std::path::Path;
 
 /// Makes the names in a folder durable. On Windows, `File::open` can't open a folder, so there it does nothing.
-#[doc(hidden)]
 pub fn sync_folder(folder: &Path) -> io::Result<()> {
     let folder = if folder.as_os_str().is_empty() { Path::new(".") } else { folder };
     if cfg!(unix) { File::open(folder)?.sync_all() } else { Ok(()) }
@@ -16,7 +15,6 @@ pub fn sync_folder(folder: &Path) -> io::Result<()> {
 
 /// Creates a folder for its owner alone if it is missing, and locks a file in it until the result is dropped; `None` if another
 /// process has the lock. The content of the file is never changed.
-#[doc(hidden)]
 pub fn lock_folder(folder: &Path, name: &str) -> io::Result<Option<File>> {
     if !folder.is_dir() {
         crate::owner_only::create_folder(folder)?;
@@ -37,14 +35,12 @@ pub fn lock_folder(folder: &Path, name: &str) -> io::Result<Option<File>> {
 }
 
 /// Opens a file for reading, unless it is a link or a pipe; opening a pipe would wait for its other end.
-#[doc(hidden)]
 pub fn open_regular(path: &Path) -> Option<File> {
     fs::symlink_metadata(path).ok()?.is_file().then(|| File::open(path).ok())?
 }
 
 /// Whether a file under a reserved name begins with one of these magic numbers, as far as it was written, or with the
 /// zeros that a power failure leaves. Only such a file may be deleted or overwritten.
-#[doc(hidden)]
 pub fn is_leftover(path: &Path, magics: &[&[u8]]) -> bool {
     let mut head = Vec::new();
     let longest = magics.iter().map(|magic| magic.len() as u64).max().unwrap_or(0);
@@ -55,7 +51,6 @@ pub fn is_leftover(path: &Path, magics: &[&[u8]]) -> bool {
 
 /// A position in a series of log files.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, PartialOrd, Ord)]
-#[doc(hidden)]
 pub struct LogPosition {
     /// Identifies the series.
     pub owner: u64,
@@ -69,16 +64,13 @@ pub struct LogPosition {
 ///
 /// It is overwritten in place after each write to the log, and seldom synchronized: an older position is still true.
 /// The format is a magic number, the position and a CRC-32C, in little endian.
-#[doc(hidden)]
 pub struct EndMark(File);
 
 impl EndMark {
-    #[doc(hidden)]
     pub const MAGIC: &[u8] = b"causet-end";
     const BYTES: usize = Self::MAGIC.len() + 3 * 8 + 4;
 
     /// The position in a file; `None` if the file is missing or damaged.
-    #[doc(hidden)]
     pub fn read(path: &Path) -> Option<LogPosition> {
         let mut bytes = [0; Self::BYTES];
         open_regular(path)?.read_exact(&mut bytes).ok()?;
@@ -94,18 +86,15 @@ impl EndMark {
     }
 
     /// Opens or creates the file without changing its position.
-    #[doc(hidden)]
     pub fn open(path: &Path) -> io::Result<Self> {
         OpenOptions::new().write(true).create(true).truncate(false).open(path).map(Self)
     }
 
-    #[doc(hidden)]
     pub fn set(&mut self, position: LogPosition) -> io::Result<()> {
         self.0.rewind()?;
         self.0.write_all(&Self::encode(position))
     }
 
-    #[doc(hidden)]
     pub fn sync(&self) -> io::Result<()> {
         self.0.sync_data()
     }

@@ -19,7 +19,6 @@ const MAX_OBJECTS: usize = 50_000;
 
 /// A message was sent or received.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
-#[non_exhaustive]
 pub struct JournalEvent {
     /// Its position among the events of all files.
     pub order: i64,
@@ -58,11 +57,7 @@ impl JournalEvent {
 }
 
 /// The events of one file, and why the rest of it could not be read.
-pub fn parse(bytes: &[u8]) -> (Vec<JournalEvent>, Option<String>) {
-    parse_while(bytes, &|| true)
-}
-
-fn parse_while(bytes: &[u8], go_on: &dyn Fn() -> bool) -> (Vec<JournalEvent>, Option<String>) {
+pub fn parse_while(bytes: &[u8], go_on: &dyn Fn() -> bool) -> (Vec<JournalEvent>, Option<String>) {
     let (mut objects, mut events) = (Objects::new(bytes), Vec::new());
     while go_on() {
         let start = objects.at;
@@ -129,7 +124,6 @@ fn json(object: &Object, room: &mut usize) -> Option<Json> {
 ///
 /// # Errors
 /// A file that can't be read to its end, with the position: without all events, messages would seem lost.
-#[doc(hidden)]
 pub fn read(folder: &Path, how: &Rereading<'_>) -> Result<Vec<JournalEvent>, String> {
     let mut events = Vec::new();
     let mut add = |path: &Path, source: &mut Source| {

@@ -3,18 +3,12 @@
 //! Inputs are untrusted. A reader fills a [`Reading`] with the data it could read *and* with a list of skipped parts
 //! and their positions; it fails only on I/O errors. Formats are recognized by content ([`recognise`]), never by file
 //! name. A reader judges nothing.
-//!
-//! This crate is no API boundary: `causet` re-exports what is promised, and what is `#[doc(hidden)]` is not.
 
-#[macro_use]
-extern crate causet_report;
+#![allow(missing_docs, reason = "no type of this crate is part of the API")]
 
-#[doc(hidden)]
 pub mod bodies;
 mod column_names;
-#[doc(hidden)]
 pub mod durable;
-#[doc(hidden)]
 pub mod edited;
 mod export;
 mod histories;
@@ -22,7 +16,6 @@ pub mod input;
 pub mod journal;
 mod omitted_result;
 mod options;
-#[doc(hidden)]
 pub mod owner_only;
 mod propose;
 pub mod query;
@@ -32,18 +25,14 @@ mod syntax;
 #[cfg(test)]
 mod testing;
 mod text;
-#[doc(hidden)]
 pub mod traces;
 
 pub use crate::outcome::{Ignored, Skip, Skipped};
-#[doc(hidden)]
 pub use histories::UNNAMED_PROCESS;
-#[doc(hidden)]
 pub use omitted_result::OmittedResult;
 pub use options::history::HistoryMapping;
 pub use options::spans::SpanMapping;
 pub use options::{InputLimits, ReadOptions, UnknownFields};
-#[doc(hidden)]
 pub use propose::proposed_mapping;
 pub use stream::source::Source;
 pub use traces::otlp::export_request;
@@ -103,12 +92,10 @@ pub struct Format {
     /// Whether each file of a history contains one session.
     has_sessions_in_files: bool,
     /// Whether one file after another is one file.
-    #[doc(hidden)]
     pub concatenates: bool,
     /// What the format can write.
     pub writes: Writes,
     /// Takes the place of [`Writes::Order`] if the spans of the events are known.
-    #[doc(hidden)]
     pub writes_located: Option<WriteLocated>,
     /// The parts of a trace that are lost when it is written, as a list for people. Empty if the format is lossless.
     pub loses: &'static [&'static str],

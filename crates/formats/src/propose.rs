@@ -18,7 +18,6 @@ use std::path::Path;
 const REVIEW: &str = "# To do: the table has no header, so these names are guesses from its values. Correct them";
 
 /// The section for a file, with comments on what is left to do.
-#[doc(hidden)]
 pub fn proposed_mapping(path: &Path) -> Result<String, String> {
     let records = match beginning(path).map_err(|error| error.to_string())? {
         Beginning::Records(records) => records,

@@ -15,7 +15,6 @@ const MAX_OPEN: usize = 64;
 
 /// The faults of a run, and where its operations went.
 #[derive(Clone, Debug, Default)]
-#[non_exhaustive]
 pub struct Sidenotes {
     /// The faults, by the clock of the operations.
     pub faults: Vec<FaultWindow>,

@@ -117,14 +117,8 @@ fn problem_of(entry: &Issue) -> &str {
     entry.fingerprint.split_once('/').map_or(&entry.fingerprint, |(fingerprint, _)| fingerprint)
 }
 
-/// Warnings about entries that match nothing.
-pub fn stale_warnings(path: &str, stale: &[Issue]) -> Vec<Warning> {
-    stale_warnings_with(path, stale, "`causet baseline prune`")
-}
-
-/// The same with another command that removes them.
-#[doc(hidden)]
-pub fn stale_warnings_with(path: &str, stale: &[Issue], prune: &str) -> Vec<Warning> {
+/// Warnings about entries that match nothing. `prune` is the command that removes them.
+pub fn stale_warnings(path: &str, stale: &[Issue], prune: &str) -> Vec<Warning> {
     let warning = |entry: &Issue| Warning {
         place: path.to_owned(),
         message: format!("{} no longer occurs; {prune} removes the entry", entry.show()),

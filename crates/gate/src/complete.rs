@@ -4,11 +4,6 @@ use crate::calls::Family;
 use crate::statistics::sorted;
 use crate::store::SpanStore;
 
-/// Describes which traces are incomplete; `None` if all are complete.
-pub fn missing(store: &SpanStore) -> Option<String> {
-    IncompleteTraces::of(store).describe()
-}
-
 #[derive(Default)]
 #[doc(hidden)]
 pub struct IncompleteTraces {

@@ -11,17 +11,13 @@ use super::measure::{self, limit_of, unknown};
 use super::metrics::{self, Measured, Results};
 #[doc(hidden)]
 pub use super::subject::{Evaluation, Observed};
-pub use super::subject::{Judged, Subject};
 use super::subject::{arguments, name_of};
 use super::tally::EXEMPLARS;
-use crate::calls::Sampling;
 use crate::conditions::syntax::{self, Node, NodeKind, Operator};
 use crate::conditions::{absent_attributes, concerns_outcome, concerns_relatives, keys_in, other_names};
-use crate::outcome::{Answer, Completeness, SpanRef};
+use crate::outcome::{Answer, SpanRef};
 use crate::store::SpanStore;
 use crate::units::counted;
-use causet_report::outcome::detail_with_timeline;
-use causet_traces::causal::lags::OffsetEvidence;
 
 pub use crate::conditions::syntax::SyntaxError;
 
@@ -139,29 +135,6 @@ fn check(node: &Node) -> Result<(), SyntaxError> {
             format!("expected a claim ({}) or a comparison such as requests.error_rate < 0.01", CLAIMS.join(", ")),
         )),
     }
-}
-
-/// Judges an expectation.
-pub fn judge(expectation: &Expression, subject: &Subject<'_>) -> Result<Judged, SyntaxError> {
-    let is_sample = Sampling::new(subject.store).is_sample(subject.store);
-    let results = Results {
-        findings: subject.findings,
-        violations: subject.violations,
-        completeness: if is_sample { Completeness::Sampled } else { Completeness::Whole },
-        stand_in: &|_| "…".to_owned(),
-        is_private: &|_| false,
-    };
-    let Subject { store, graph, missing, .. } = *subject;
-    let mut offsets = OffsetEvidence::default();
-    if expectation.needs_clocks() {
-        offsets.add(store, graph.family());
-    }
-
-    let clocks = &offsets.corrections();
-    let traces = Observed { store, family: graph.family(), graph: &graph, missing, routes: &[], clocks };
-    let Evaluation { answer, detail, exemplars, timeline, .. } =
-        expectation.judged(&expectation.evidence(&traces)?, results)?;
-    Ok(Judged { answer, detail: detail_with_timeline(&detail, &timeline), exemplars })
 }
 
 /// Whether an expression uses only check results, and therefore needs no spans.

@@ -1,10 +1,10 @@
 //! The gate: judges traces and histories by the checks and expectations of `causet.toml`.
 //!
 //! An expectation is parsed ([`syntax`]), the traces give evidence for it (`evidence.rs`), which merges across
-//! partitions, and it is evaluated ([`judge()`]). [`baseline`] and [`suppress`] excuse known and accepted problems; [`rules`] converts
+//! partitions, and it is evaluated ([`judge`]). [`baseline`] and [`suppress`] excuse known and accepted problems; [`rules`] converts
 //! configured extraction rules into those of [`causet_traces::extract`]. Only [`config`] reads a file, and nothing reads a clock.
 //!
-//! This crate is no API boundary: `causet` re-exports what is promised, and what is `#[doc(hidden)]` is not.
+//! Only what `causet` exports is an API.
 
 #[macro_use]
 extern crate causet_report;
@@ -33,7 +33,7 @@ mod trace_duration;
 pub use causet_traces::conditions::syntax;
 #[doc(hidden)]
 pub use evidence::Evidence;
-pub use judge::{Expression, contradictions, judge, parse};
+pub use judge::{Expression, contradictions, parse};
 #[doc(hidden)]
 pub use metrics::Results;
 // For a test, which would otherwise need a binary of its own.

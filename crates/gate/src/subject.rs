@@ -6,26 +6,10 @@ use crate::conditions::syntax::{Node, NodeKind, SyntaxError};
 use crate::conditions::{Condition, Name, Names, condition};
 use crate::outcome::{Answer, SpanRef};
 use crate::store::{SpanStore, StoredSpan};
-use causet_report::outcome::Finding;
 use causet_traces::causal::lags::ClockCorrections;
 use std::ops::Deref;
 
-/// The data that expectations are evaluated on.
-#[derive(Clone, Copy)]
-pub struct Subject<'a> {
-    /// The spans.
-    pub store: &'a SpanStore,
-    /// The causal order of the spans.
-    pub graph: &'a CausalGraph,
-    /// The findings, without known and suppressed ones.
-    pub findings: &'a [Finding],
-    /// Number of violated check results; `None` if there is no check.
-    pub violations: Option<u64>,
-    /// The trace of each span that is known to be missing; `None` if incomplete traces are accepted as they are.
-    pub missing: Option<&'a [usize]>,
-}
-
-/// The spans of a [`Subject`].
+/// The spans that expectations are evaluated on.
 #[derive(Clone, Copy)]
 #[doc(hidden)]
 pub struct Observed<'a> {
@@ -59,17 +43,6 @@ impl Observed<'_> {
 }
 
 /// The result of an expectation.
-#[derive(Clone, Debug, PartialEq)]
-pub struct Judged {
-    /// The verdict.
-    pub answer: Answer,
-    /// The measured value, and what was expected.
-    pub detail: String,
-    /// Example spans of a violation.
-    pub exemplars: Vec<SpanRef>,
-}
-
-/// The inner form of [`Judged`].
 #[doc(hidden)]
 pub struct Evaluation {
     pub answer: Answer,

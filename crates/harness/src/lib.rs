@@ -1,19 +1,17 @@
 //! Causet's tests of real processes: the trial with its clients and faults, and one folder for each kind of cluster.
 //!
 //! Invariant: it records and does not judge.
-//!
-//! This crate is no API boundary: `causet` re-exports what is promised, and what is `#[doc(hidden)]` is not.
+
+#![allow(missing_docs, reason = "no type of this crate is part of the API")]
 
 #[macro_use]
 extern crate causet_report;
 
 #[cfg(target_os = "linux")]
 mod addresses;
-#[doc(hidden)]
 pub mod disk;
 pub mod maelstrom;
 #[cfg(target_os = "linux")]
-#[doc(hidden)]
 pub mod namespaced;
 #[cfg(feature = "probe")]
 pub mod probe;

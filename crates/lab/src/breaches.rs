@@ -17,13 +17,14 @@ pub fn explain_first(record: &Recorder) -> Option<Why> {
     let misstep = misstep(record, breach);
     let mechanism = mechanism(record, breach);
 
-    let mut why = filled!(Why {
+    let mut why = Why {
         mechanism,
         confidence: if mechanism == Mechanism::Unknown { Confidence::Low } else { Confidence::Medium },
         basis: WhyBasis::ExactEvents,
         summary: summary(&misstep),
         misstep: Some(misstep),
-    });
+        ..Why::default()
+    };
     add_steps(record, &story(record, breach), &mut why);
     Some(why)
 }
@@ -89,11 +90,11 @@ fn mechanism(record: &Recorder, breach: &Breach) -> Mechanism {
 }
 
 fn misstep(record: &Recorder, breach: &Breach) -> Misstep {
-    filled!(Misstep {
+    Misstep {
         invariant: Some(breach.broken.invariant.to_owned()),
         step: handler_step(record, breach.event, violation(breach)),
         against: breach.against.as_ref().map(|earlier| handler_step(record, earlier.event, earlier.action.clone())),
-    })
+    }
 }
 
 fn violation(breach: &Breach) -> String {
@@ -118,14 +119,14 @@ fn handler_step(record: &Recorder, id: RecordedId, text: String) -> HandlerStep 
         EventDetail::Nothing => row.kind.id().to_owned(),
     };
 
-    filled!(HandlerStep {
+    HandlerStep {
         node: record.cluster().name(row.node).to_string(),
         handler: Some(handler),
         text,
         time_ns: row.time_ns as i64,
         span_id: Some(format!("{:016x}", span.id)),
         trace_id: Some(format!("{:032x}", span.trace)),
-    })
+    }
 }
 
 /// By event, what its node did: the two steps, the messages that began them, and a restart between them.
@@ -157,7 +158,7 @@ fn add_steps(record: &Recorder, story: &BTreeMap<RecordedId, String>, why: &mut 
     let nodes: BTreeSet<NodeId> = story.keys().map(|id| event(record, *id).node).collect();
     for node in &nodes {
         let is_client = cluster.role(*node) != Role::Server;
-        why.excerpt.nodes.push(filled!(ExcerptNode { name: cluster.name(*node).to_string(), is_client }));
+        why.excerpt.nodes.push(ExcerptNode { name: cluster.name(*node).to_string(), is_client });
     }
 
     for (index, (id, text)) in (0..).zip(story) {
@@ -169,29 +170,25 @@ fn add_steps(record: &Recorder, story: &BTreeMap<RecordedId, String>, why: &mut 
 
         if row.kind == RecordedKind::Receive && story.contains_key(&row.peer) {
             let from = story.range(..row.peer).count() as u32;
-            why.excerpt.messages.push(filled!(ExcerptMessage {
-                from,
-                to: Some(index),
-                to_node: lane,
-                label: label.clone()
-            }));
+            why.excerpt.messages.push(ExcerptMessage { from, to: Some(index), to_node: lane, label: label.clone() });
         }
-        why.excerpt.events.push(filled!(ExcerptEvent {
+        why.excerpt.events.push(ExcerptEvent {
             node: lane,
             time_ns,
             label,
             span_id: span_id.clone(),
-            trace_id: trace_id.clone()
-        }));
+            trace_id: trace_id.clone(),
+            ..ExcerptEvent::default()
+        });
         let text = format!("{node} {text}");
-        why.steps.push(filled!(WhyStep {
+        why.steps.push(WhyStep {
             text,
             node: Some(node),
             time_ns: Some(time_ns),
             span_id,
             trace_id,
-            event: Some(index)
-        }));
+            event: Some(index),
+        });
     }
 
     let gaps = story.keys().zip(story.keys().skip(1)).map(|(one, next)| u64::from(next - one - 1));

@@ -15,21 +15,11 @@ use serde::{Deserialize, Serialize};
 use std::fmt::Write as _;
 use std::io::{self, Write};
 
-/// Writes the history: one operation per line, in the order of the calls, each with its attempts.
+/// Writes the history: one operation per line, in the order of the calls, each with its attempts and its promise.
 ///
 /// # Errors
 /// The error of the output.
-pub fn write_history(performed: &[Performed], cluster: Cluster, to: &mut dyn Write) -> io::Result<()> {
-    let declared = performed.iter().map(|of| Declared::level_only(of.operation.level.as_deref()));
-    write_declared(performed, &declared.collect::<Vec<_>>(), cluster, to)
-}
-
-/// The same with what the system promises for each operation.
-///
-/// # Errors
-/// The error of the output.
-#[doc(hidden)]
-pub fn write_history_of(experiment: &Experiment, run: &Run, to: &mut dyn Write) -> io::Result<()> {
+pub fn write_history(experiment: &Experiment, run: &Run, to: &mut dyn Write) -> io::Result<()> {
     write_declared(&run.observed.performed, &declared(experiment, run), experiment.cluster(), to)
 }
 

@@ -3,7 +3,7 @@
 //! An [`Experiment`] defines a run. [`perform`] runs one experiment, [`search`] runs a range of seeds on all cores, and
 //! [`kill`] searches for seeds that reveal a known bug. [`files`] reads and writes the files of a run.
 //!
-//! This crate is no API boundary: `causet` re-exports what is promised, and what is `#[doc(hidden)]` is not.
+//! Only what `causet` exports is an API.
 
 #[macro_use]
 extern crate causet_report;
@@ -45,11 +45,7 @@ pub use mutants::{Row, kill};
 #[doc(hidden)]
 pub use restate::restate_history;
 pub use script::{Played, Script, play};
-#[doc(hidden)]
-pub use search::{AbortedSeed, search_with_aborts};
-pub use search::{FailedSeed, SearchResult, search};
-pub use shrink::shrink;
-#[doc(hidden)]
+pub use search::{AbortedSeed, FailedSeed, SearchResult, search};
 pub use shrink::{reduce, shrink_while};
 pub use sweep::{Performance, measure};
 pub use witness::witness;

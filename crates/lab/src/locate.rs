@@ -42,12 +42,6 @@ pub struct Trial {
     pub suspects: Vec<RootCause>,
 }
 
-/// Injects a fault into one server, which the seed chooses; nothing if the system does not tolerate this fault, or if it
-/// never acts, such as a slow disk of a server that does not write.
-pub fn locate(system: &'static dyn System, (fault, amount): (&str, f64), seed: u64) -> Option<Trial> {
-    faulty_run(system, (fault, amount), seed).map(|run| analyzed(run, true))
-}
-
 /// Analyzes a run without anything that gives its fault away.
 #[doc(hidden)]
 pub fn analyzed(FaultyRun { node, spans }: FaultyRun, with_events: bool) -> Trial {

@@ -36,17 +36,6 @@ pub struct SearchResult {
     pub faults: BTreeMap<&'static str, (u64, u64)>,
 }
 
-/// Runs the experiment of each seed. The result does not depend on the number of threads. Ends early when `stop` is
-/// set; calls `done` after each seed.
-pub fn search(
-    of: impl Fn(u64) -> Experiment + Sync,
-    seeds: RangeInclusive<u64>,
-    stop: &Stop,
-    done: impl Fn() + Sync,
-) -> SearchResult {
-    search_with_aborts(of, seeds, stop, done).0
-}
-
 /// A seed in which a user's program broke its protocol. That ends the search.
 #[doc(hidden)]
 pub struct AbortedSeed {
@@ -54,9 +43,9 @@ pub struct AbortedSeed {
     pub detail: String,
 }
 
-/// Also returns the seed that ended the search. It counts only if it has a violation.
-#[doc(hidden)]
-pub fn search_with_aborts(
+/// Runs the experiment of each seed. The result does not depend on the number of threads. Ends early when `stop` is
+/// set; calls `done` after each seed. Also returns the seed that ended the search, which counts only if it has a violation.
+pub fn search(
     of: impl Fn(u64) -> Experiment + Sync,
     seeds: RangeInclusive<u64>,
     stop: &Stop,

@@ -16,13 +16,8 @@ pub(super) fn fingerprint(experiment: &Experiment) -> Vec<(JudgedBy, &'static st
     attempt(experiment).1.wrong.into_iter().map(|(kind, property, _)| (kind, property)).collect()
 }
 
-/// Searches for a smaller run that has the same first violation. Returns a run without a violation unchanged.
-pub fn shrink(experiment: &Experiment) -> Experiment {
-    shrink_while(experiment, &|| true)
-}
-
-/// The same, as long as there is time.
-#[doc(hidden)]
+/// Searches for a smaller run that has the same first violation. Returns a run without a violation unchanged. Ends when
+/// the time is over.
 pub fn shrink_while(experiment: &Experiment, has_time: &dyn Fn() -> bool) -> Experiment {
     let (run, judgement) = attempt(experiment);
     let Some((kind, property, _)) = judgement.wrong.first() else { return experiment.clone() };

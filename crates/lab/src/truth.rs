@@ -34,16 +34,10 @@ struct Event<'a> {
     time_ns: i64,
 }
 
-/// Reads `truth.json`.
+/// Parses `truth.json`.
 ///
 /// # Errors
 /// A message with the problem and its position.
-pub fn read(path: &Path) -> Result<Truth, String> {
-    let text = std::fs::read_to_string(path).map_err(|error| error.to_string())?;
-    parse(&text)
-}
-
-#[doc(hidden)]
 pub fn parse(text: &str) -> Result<Truth, String> {
     let file: File<'_> = serde_json::from_str(text).map_err(|error| error.to_string())?;
     let mut truth = Truth { nodes: file.nodes, windows: file.faults, ..Truth::default() };

@@ -4,9 +4,6 @@
 //! `inputs::spill` repeats a verb in partitions if the measured memory asks for it; `any_size` has such verbs, and `fold_traces` for
 //! new ones.
 
-#[macro_use]
-extern crate causet_report;
-
 mod any_size;
 #[cfg(feature = "backends")]
 mod backend;
@@ -56,7 +53,7 @@ pub use inputs::read::{Data, Inputs, read, read_bytes, readable_format};
 pub use output::converted_file::ConvertedFile;
 pub use output::output_file::{OutputFile, discard_unfinished};
 
-pub use systems::demo::{DemoError, RaftStory, demonstrate, raft_story};
+pub use systems::demo::{DemoError, RaftStory, raft_story};
 pub use systems::program::{ProgramOptions, ProgramSimulation};
 pub use systems::sealed::explain_sealed;
 pub use systems::simulate::{
@@ -67,7 +64,7 @@ pub use systems::small::{simulate_exhaustively, sweep};
 pub use systems::trial::{ClusterTest, Guarantee};
 
 pub use traces::analyze::{AnalyzeOptions, analyze};
-pub use traces::convert::{convert, convert_with_rules, writable_format};
+pub use traces::convert::{convert, writable_format};
 pub use traces::diff::{DiffOptions, diff, diff_selected};
 pub use traces::division::Division;
 pub use traces::glance::exhibit_glance;

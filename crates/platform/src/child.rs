@@ -53,7 +53,6 @@ impl ChildProcess {
     }
 
     /// Starts another command in the group of a process that has ended. What that one has left running goes on.
-    #[doc(hidden)]
     pub fn succeed_with(&mut self, command: &mut Command) -> io::Result<()> {
         log_start(command);
         self.child = join_group(command, self.guardian.id())?.spawn()?;
@@ -67,7 +66,6 @@ impl ChildProcess {
 
     /// The id of the process group.
     #[cfg(unix)]
-    #[doc(hidden)]
     pub fn group(&self) -> u32 {
         self.guardian.id()
     }
@@ -91,7 +89,6 @@ impl ChildProcess {
     }
 
     /// Whether the process is stopped by a signal now. Only Linux tells; elsewhere, any process that has not ended counts.
-    #[doc(hidden)]
     pub fn is_stopped(&mut self) -> bool {
         #[cfg(target_os = "linux")]
         {
@@ -105,13 +102,11 @@ impl ChildProcess {
     }
 
     /// Sends SIGINT to the process and its descendants.
-    #[doc(hidden)]
     pub fn interrupt(&self) -> io::Result<()> {
         signal(self.guardian.id(), GroupSignal::Interrupt)
     }
 
     /// Kills the process and its descendants, without waiting for them.
-    #[doc(hidden)]
     pub fn kill(&mut self) {
         // The guardian has not been waited for, so no other group can have its id.
         let _ = signal(self.guardian.id(), GroupSignal::Kill);

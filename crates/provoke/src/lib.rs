@@ -284,7 +284,7 @@ impl<'a> Provocation<'a> {
             application: &self.application,
             runtime: self.runtime.handle(),
             moment: self.recording.timeline.len(),
-            coverage: filled!(PairCoverage { recorded_requests: self.recording.all_requests }),
+            coverage: PairCoverage { recorded_requests: self.recording.all_requests, ..PairCoverage::default() },
             recording: &self.recording,
             knowledge: &mut self.knowledge,
             observer,

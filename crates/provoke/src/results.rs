@@ -63,10 +63,10 @@ impl Describer<'_> {
 
         let mut tried = match result {
             TrialResult::Race(race) => self.race(trial, &race),
-            TrialResult::Serializable => self.with_routes(filled!(ProvokedPair {
+            TrialResult::Serializable => self.with_routes(ProvokedPair {
                 reason: self.reservation(trial, &noise),
                 ..self.pair(PairOutcome::Serializable, "")
-            })),
+            }),
             TrialResult::Undecided(why) => self.undecided(&why),
         };
 
@@ -87,7 +87,7 @@ impl Describer<'_> {
                 PairOutcome::Unstable
             }
         };
-        self.with_routes(filled!(ProvokedPair { reason: Some(self.reason(why)), ..self.pair(outcome, "") }))
+        self.with_routes(ProvokedPair { reason: Some(self.reason(why)), ..self.pair(outcome, "") })
     }
 
     fn reason(&self, why: &Undecided) -> String {
@@ -198,13 +198,14 @@ impl Describer<'_> {
     }
 
     fn pair(&self, outcome: PairOutcome, harmed: &str) -> ProvokedPair {
-        filled!(ProvokedPair {
+        ProvokedPair {
             requests: Role::BOTH.map(|role| self.name(role)),
             positions: [self.first.position, self.second.position],
             is_twice: self.is_twice(),
             outcome,
             fingerprint: self.fingerprint(outcome, Role::BOTH.map(|role| route_of(&self.party(role).name)), harmed),
-        })
+            ..ProvokedPair::default()
+        }
     }
 
     fn with_routes(&self, pair: ProvokedPair) -> TriedPair {
@@ -247,7 +248,7 @@ impl Describer<'_> {
             differences.iter().map(|difference| difference.reported(catalog, self.shows_values)).collect();
 
         let steps_before_hold = trial.steps[&held].range(..=race.schedule.step);
-        let reported = filled!(ProvokedRace {
+        let reported = ProvokedRace {
             held: self.request(trial, race, held),
             other: self.request(trial, race, held.other()),
             writes_before_hold: steps_before_hold.filter(|(_, step)| step.completes_write()).count() as u64,
@@ -259,7 +260,8 @@ impl Describer<'_> {
             wrong_response: self.wrong_response(trial, race),
             lasting_failure: race.lasting_failure.map(|role| self.name(role)),
             remedy: Some(self.remedy(trial, race).to_owned()),
-        });
+            ..ProvokedRace::default()
+        };
 
         let outcome = race.harm.outcome();
         let pair = self.pair(outcome, &self.table_names(&race.harm.tables()));
@@ -268,10 +270,7 @@ impl Describer<'_> {
             && !(self.first.has_safe_method() && is_same_page(trial, race, catalog));
         let severity =
             Some(if outcome == PairOutcome::WrongData || has_gain { Severity::High } else { Severity::Medium });
-        TriedPair {
-            released_forms,
-            ..self.with_routes(filled!(ProvokedPair { race: Some(reported), severity, ..pair }))
-        }
+        TriedPair { released_forms, ..self.with_routes(ProvokedPair { race: Some(reported), severity, ..pair }) }
     }
 
     fn wrong_response(&self, trial: &Trial, race: &Race) -> Option<String> {
@@ -344,7 +343,7 @@ impl Describer<'_> {
         let writes = steps.values().filter(|step| step.completes_write());
         let serial = &trial.serial.by_order[&Order::BeginningWith(race.schedule.held)][0];
 
-        filled!(ProvokedRequest {
+        ProvokedRequest {
             request: self.name(role),
             position: self.party(role).position,
             writes: writes
@@ -352,7 +351,7 @@ impl Describer<'_> {
                 .collect(),
             status: race.concurrent.run.responses[&role].status,
             serial_status: serial.responses[&role].status,
-        })
+        }
     }
 
     /// Whether the requests had their right effect, and only noted it once more in a log.

@@ -63,12 +63,11 @@ impl Tally {
         let blind_statements = blind.filter(|write| !write.is_key_value());
         let scopes: BTreeSet<&String> = blind_statements.clone().map(|write| &write.access().site.scope).collect();
 
-        let unparsed =
-            self.unparsed.into_iter().map(|(statement, count)| filled!(UnexaminedStatement { statement, count }));
+        let unparsed = self.unparsed.into_iter().map(|(statement, count)| UnexaminedStatement { statement, count });
         let mut unparsed: Vec<UnexaminedStatement> = unparsed.collect();
         unparsed.order_by_key(|each| Reverse(each.count));
 
-        filled!(RaceCoverage {
+        RaceCoverage {
             requests: requests
                 .iter()
                 .filter(|request| !request.is_lone_statement && objects_of(request).next().is_some())
@@ -89,7 +88,7 @@ impl Tally {
             unparsed_writes: self.unparsed_writes,
             unparsed: unparsed.into_iter().take(MAX_NAMED).collect(),
             is_sampled: requests.iter().any(|request| request.is_sampled),
-        })
+        }
     }
 }
 

@@ -7,10 +7,10 @@ use causet_traces::statements::IfPresent;
 
 pub(crate) fn example(cycle: &Cycle<'_>) -> RaceExample {
     let requests = cycle.requests();
-    filled!(RaceExample {
+    RaceExample {
         requests: requests.iter().map(|request| lane(cycle, request)).collect(),
         because: cycle.edges.iter().map(|edge| reason(*edge, &requests)).collect(),
-    })
+    }
 }
 
 fn lane(cycle: &Cycle<'_>, request: &Request) -> RaceRequest {
@@ -22,7 +22,7 @@ fn lane(cycle: &Cycle<'_>, request: &Request) -> RaceRequest {
     steps.sort_by_key(|step| step.start_ns);
     steps.dedup();
 
-    filled!(RaceRequest { span: span_of(request), steps })
+    RaceRequest { span: span_of(request), steps }
 }
 
 pub(crate) fn span_of(request: &Request) -> SpanRef {
@@ -37,7 +37,12 @@ pub(crate) fn span_of(request: &Request) -> SpanRef {
 
 fn commit(write: Step<'_>) -> Option<RaceStep> {
     let is_explicit = write.is_write() && write.fate == Fate::Committed && write.horizon > write.start;
-    is_explicit.then(|| filled!(RaceStep { verb: "COMMIT".to_owned(), start_ns: write.horizon, end_ns: write.horizon }))
+    is_explicit.then(|| RaceStep {
+        verb: "COMMIT".to_owned(),
+        start_ns: write.horizon,
+        end_ns: write.horizon,
+        ..RaceStep::default()
+    })
 }
 
 impl Event<'_> {
@@ -59,23 +64,27 @@ impl Event<'_> {
     }
 
     fn shown(self) -> RaceStep {
-        let timed = |span_id: u64, start_ns, end_ns| {
-            filled!(RaceStep { verb: self.verb(), span_id: Some(format!("{span_id:016x}")), start_ns, end_ns })
+        let timed = |span_id: u64, start_ns, end_ns| RaceStep {
+            verb: self.verb(),
+            span_id: Some(format!("{span_id:016x}")),
+            start_ns,
+            end_ns,
+            ..RaceStep::default()
         };
         match self {
             Self::Whole(request) => timed(request.key.span_id, request.start, request.end),
-            Self::Call(Sent { call, .. }) => filled!(RaceStep {
+            Self::Call(Sent { call, .. }) => RaceStep {
                 statement: call.message.as_ref().map(|message| format!("send to {}", message.destination)),
                 ..timed(call.span_id, call.start, call.end)
-            }),
+            },
             Self::Access(step) => {
                 let key = if step.is_key_value() { &*step.site.object } else { "" };
-                filled!(RaceStep {
+                RaceStep {
                     statement: Some(format!("{} {key}", step.site.template.shape).trim_end().to_owned()),
                     values: step.details.iter().flat_map(|details| details.shown_values.to_vec()).collect(),
                     code: step.site.code.clone(),
                     ..timed(step.span_id, step.start, step.end)
-                })
+                }
             }
         }
     }

@@ -104,7 +104,7 @@ impl<'a> Group<'a> {
         let others =
             self.handlers.values().filter(|other| shown.iter().all(|request| request.handler != other.handler));
 
-        filled!(Race {
+        Race {
             kind: best.kind,
             object: best.object.clone(),
             columns: best.columns.iter().map(ToString::to_string).collect(),
@@ -118,6 +118,6 @@ impl<'a> Group<'a> {
             fingerprint: fingerprint(&["race", best.kind.id(), &best.object]),
             example: example(best),
             other_requests: others.map(|request| span_of(request)).collect(),
-        })
+        }
     }
 }

@@ -20,9 +20,6 @@
 //!
 //! This crate is no API boundary: `causet` has the function that is promised.
 
-#[macro_use]
-extern crate causet_report;
-
 mod aliases;
 mod conflicts;
 mod coverage;

@@ -3,7 +3,7 @@
 //! A renderer returns one string, which may contain ANSI colors; the caller removes them if they are not wanted. It sees the
 //! report and nothing else.
 //!
-//! This crate is no API boundary: `causet` re-exports what is promised, and what is `#[doc(hidden)]` is not.
+//! Only what `causet` exports is an API.
 
 #[macro_use]
 extern crate causet_report;

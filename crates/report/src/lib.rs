@@ -2,7 +2,7 @@
 //!
 //! Invariant: it knows no span store, no file and no system.
 //!
-//! This crate is no API boundary: `causet` re-exports what is promised, and what is `#[doc(hidden)]` is not.
+//! Only what `causet` exports is an API.
 
 /// Appends a formatted line to a text, which can't fail.
 #[doc(hidden)]
@@ -12,22 +12,6 @@ macro_rules! put {
         use std::fmt::Write as _;
         let _ = writeln!($text $(, $($line)*)?);
     }};
-}
-
-/// A struct expression for a `#[non_exhaustive]` type of another crate. The fields that it omits have their defaults.
-#[doc(hidden)]
-#[macro_export]
-macro_rules! filled {
-    ($type:ident { $($field:ident $(: $value:expr)?,)+ ..$rest:expr }) => {{
-        let mut filled: $type = $rest;
-        $(filled.$field = $crate::filled!(@value $field $($value)?);)+
-        filled
-    }};
-    ($type:ident { $($field:ident $(: $value:expr)?),+ $(,)? }) => {
-        $crate::filled!($type { $($field $(: $value)?,)+ ..$type::default() })
-    };
-    (@value $field:ident) => { $field };
-    (@value $field:ident $value:expr) => { $value };
 }
 
 /// Gives an enum a list of its variants, and a word for each one in reports and files.

@@ -3,7 +3,7 @@
 //! Invariant: `algorithms` see time, randomness and I/O only through the effects of `node`. One host interprets them;
 //! `sim` drives it in virtual time, and `runtime` on sockets and disks.
 //!
-//! This crate is no API boundary: `causet` re-exports what is promised, and what is `#[doc(hidden)]` is not.
+//! Only what `causet` exports is an API.
 
 #[macro_use]
 extern crate causet_report;

@@ -2,7 +2,7 @@
 //!
 //! Invariant: it knows no format of traces and opens no file. Everything that judges returns data, never text.
 //!
-//! This crate is no API boundary: `causet` re-exports what is promised, and what is `#[doc(hidden)]` is not.
+//! Only what `causet` exports is an API.
 
 #[macro_use]
 extern crate causet_report;

@@ -12,15 +12,12 @@
 //! 5. `story` and `wording` tell what the records show, and `excerpt` cuts it out for a diagram. These are observations.
 //! 6. `misstep` names the step at which the way ended, and the earlier one that it contradicts.
 //!
-//! This crate is no API boundary: `causet` re-exports what is promised, and what is `#[doc(hidden)]` is not.
-//!
 //! A node is a `service.instance.id`, or else a host or a service. A new `causet.incarnation` is a restart, and so is a
 //! new `process.pid` if exactly one other process ended before it began. Messages are remote parents and links, and
 //! they align the servers' clocks with the clients'. A gateway that calls on behalf of a client counts as that client.
 //! Without `:node`, Jepsen's thread i is assumed to talk to node i. Maelstrom's services are never blamed.
 
-#[macro_use]
-extern crate causet_report;
+#![allow(missing_docs, reason = "no type of this crate is part of the API")]
 
 mod accesses;
 mod anomaly;
@@ -62,12 +59,10 @@ use causet_traces::store;
 use clues::Clues;
 use disturbances::Disturbances;
 use execution::Execution;
-#[doc(hidden)]
 pub use unreadable::unreadable_values;
 
 /// What is known about a run, beside its operations.
 #[derive(Clone, Copy, Default)]
-#[non_exhaustive]
 pub enum RunRecords<'a> {
     /// Nothing.
     #[default]
@@ -109,7 +104,6 @@ impl<'a> Inquiry<'a> {
     }
 
     /// Also redacts recorded names before it shortens them, since a part of a private value can't be recognized later.
-    #[doc(hidden)]
     pub fn explain_redacted(&self, violation: &Violation, how: &CheckedAs<'_>, privacy: &Privacy) -> Option<Why> {
         if is_about_availability(violation) {
             return None;
@@ -126,7 +120,7 @@ impl<'a> Inquiry<'a> {
             let blame = blame::blame(&clues, &ending, self.notes);
             let why = story::tell(&clues, &ending, &blame, self.notes);
             let keys = violation.partition.iter().map(ToString::to_string).collect();
-            Some(filled!(Why { fingerprint: violation.fingerprint.clone(), keys, ..why }))
+            Some(Why { fingerprint: violation.fingerprint.clone(), keys, ..why })
         };
         let alone = || from_history::execution(self.history, self.notes, &anomaly.operations());
         let found = self.run.as_ref().and_then(|(execution, disturbances)| explain(execution, disturbances));
@@ -135,14 +129,12 @@ impl<'a> Inquiry<'a> {
 }
 
 /// Whether a counterexample only counts calls that did not succeed. Each refusal may be right, so no result is wrong.
-#[doc(hidden)]
 pub fn is_about_availability(violation: &Violation) -> bool {
     violation.because.iter().any(|reason| reason.kind == "unavailable")
 }
 
 /// How a history was checked, so that changed ones can be checked alike.
 #[derive(Clone, Debug, Default)]
-#[non_exhaustive]
 pub struct CheckedAs<'a> {
     /// The model, its options, and the property.
     pub query: Query<'a>,

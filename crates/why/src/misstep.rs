@@ -61,7 +61,7 @@ impl Teller<'_> {
         };
 
         let against = against.filter(|earlier| earlier.time_ns <= step.time_ns);
-        Some(filled!(Misstep { step, against }))
+        Some(Misstep { step, against, ..Misstep::default() })
     }
 
     fn answer(&self, route: &Route) -> Option<HandlerStep> {
@@ -82,13 +82,6 @@ impl Teller<'_> {
             .filter(|input| input.act == Act::Receive && !input.label.is_empty())
             .map(|input| short_name(self.clues, input.label));
         let (trace_id, span_id) = execution.span(id).unzip();
-        Some(filled!(HandlerStep {
-            node: self.node_of(id).to_owned(),
-            handler,
-            text,
-            time_ns: event.time,
-            span_id,
-            trace_id
-        }))
+        Some(HandlerStep { node: self.node_of(id).to_owned(), handler, text, time_ns: event.time, span_id, trace_id })
     }
 }

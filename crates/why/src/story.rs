@@ -53,30 +53,30 @@ pub(super) fn tell<'c>(clues: &'c Clues<'c>, ending: &Ending<'c>, blame: &Blame<
     let (excerpt, places) = excerpt::cut(&teller.labels(ending), clues, ending, blame, &marked, &notes.faults);
     let step = |Line { text, event, time }| {
         let (trace_id, span_id) = event.and_then(|event| teller.span(event)).unzip();
-        filled!(WhyStep {
+        WhyStep {
             text,
             node: event.map(|event| teller.node_of(event).to_owned()),
             time_ns: has_times.then_some(time),
             span_id,
             trace_id,
             event: event.and_then(|event| places.get(&event).copied()),
-        })
+        }
     };
     let trail = ending.trail(clues);
     let holder = |holding: &Holding| {
         let lives = trail.into_iter().flat_map(|trail| &trail.holdings).filter(|of| of.node == holding.node);
-        filled!(ValueHolder {
+        ValueHolder {
             node: execution.name(holding.node).to_owned(),
             since_ns: execution.time(holding.got),
             durable_ns: lives.filter_map(|of| of.durable).next().map(|event| execution.time(event)),
-        })
+        }
     };
     let server = |route: &Route| Some(execution.name(route.server.filter(|_| !teller.presumes_servers())?).to_owned());
     let mut summary = teller.summary(ending);
     if clues.are_values_unreadable {
         summary.push_str(" (the values in the servers' messages could not be read; they seem to be encoded)");
     }
-    filled!(Why {
+    Why {
         value: trail.map(|trail| trail.written.value.to_string()),
         holders: trail.into_iter().flat_map(|trail| clues.holders(trail)).map(holder).collect(),
         mechanism: ending.place.mechanism(),
@@ -95,8 +95,9 @@ pub(super) fn tell<'c>(clues: &'c Clues<'c>, ending: &Ending<'c>, blame: &Blame<
         summary,
         misstep: teller.misstep(ending),
         steps: lines.into_iter().map(step).collect(),
-        excerpt
-    })
+        excerpt,
+        ..Why::default()
+    }
 }
 
 pub(super) fn time_span(nanos: i64) -> String {

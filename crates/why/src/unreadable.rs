@@ -8,7 +8,6 @@ use causet_checkers::budget::Stop;
 use causet_traces::carried::{ATTRIBUTE, range};
 
 /// What is wrong with the first such attribute, and how many there are.
-#[doc(hidden)]
 pub fn unreadable_values(spans: &SpanStore, stop: &Stop) -> Option<String> {
     let key = spans.key(ATTRIBUTE)?;
     let mut flaws = spans.iter().take_while(|_| stop.raised().is_none()).flat_map(|span| {

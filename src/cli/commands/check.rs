@@ -105,8 +105,7 @@ fn check(command: &str, args: &Arguments, global: &Global) -> Result<u8, String>
             Ok(request) => request,
             Err(errors) => return Ok(Report { errors, ..Report::new(command) }),
         };
-        let request =
-            filled!(CheckOptions { always_explains: command == "why", witness: args.witness_file()?, ..request });
+        let request = CheckOptions { always_explains: command == "why", witness: args.witness_file()?, ..request };
         // Standard input can't be read again when a violation is to be explained.
         let mut report = match request.always_explains && inputs.paths.iter().any(|path| path == "-") {
             true => pipeline::check(&pipeline::read(&inputs, &context), &request, &context),
@@ -188,7 +187,7 @@ impl Arguments {
         };
         let follows_workload = self.property.is_empty() && self.at_least.is_none() && self.witness.is_none();
         let request = self.model.apply(
-            filled!(CheckOptions { follows_workload, since: period.since, until: period.until, ..options }),
+            CheckOptions { follows_workload, since: period.since, until: period.until, ..options },
             &self.reporting,
         )?;
         if self.model.model_command.as_deref() == Some("-") && inputs.paths.iter().any(|path| path == "-") {

@@ -134,8 +134,8 @@ fn convert(
                 }
             })
         };
-        let refused = pipeline::convert_with_rules(&data, format, &rules, open, context)
-            .map_err(|message| format!("{name}: {message}"))?;
+        let refused =
+            pipeline::convert(&data, format, &rules, open, context).map_err(|message| format!("{name}: {message}"))?;
         file.map_or(Ok(()), ConvertedFile::finish).map_err(|error| format!("{name}: {error}"))?;
         code = with_losses(code, &name, refused > 0, (args, &data));
     }

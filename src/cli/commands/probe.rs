@@ -71,9 +71,8 @@ fn probe(args: &Arguments, context: &Context) -> Result<Report, String> {
     let trial = args.trial.trial(&database.name(), RATE);
     let history = trial.out.join(HISTORY_FILE).display().to_string();
     let guarantee = args.trial.guarantee(workload, &[promise]);
-    let test = args
-        .trial
-        .with_model(filled!(ClusterTest { command: "probe", ..ClusterTest::new(trial, workload.id, guarantee) }))?;
+    let test =
+        args.trial.with_model(ClusterTest { command: "probe", ..ClusterTest::new(trial, workload.id, guarantee) })?;
     let source = workload.source(args.trial.keys_of(workload), database.reads_lag())?;
     context.note(&format!("using the scratch table or key prefix {}, which is dropped on exit", database.namespace()));
     let recorded = super::trial::record(&test, &mut database, source, context)?;

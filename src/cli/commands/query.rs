@@ -84,7 +84,7 @@ pub(in crate::cli) fn run(args: &Arguments, global: &Global) -> Result<u8, Strin
     let is_of_traces = column.is_some_and(|name| name != "errors" && TraceOrder::named(name).is_ok());
     let lists_traces = args.traces || is_of_traces && !has_groups;
 
-    let mut options = filled!(QueryOptions {
+    let mut options = QueryOptions {
         conditions,
         by: fields(&args.by),
         sums: fields(&args.sum),
@@ -96,7 +96,7 @@ pub(in crate::cli) fn run(args: &Arguments, global: &Global) -> Result<u8, Strin
         with_example: is_selection,
         conceals_groups: false,
         only_groups: Vec::new(),
-    });
+    };
     limits::report("query", &args.reporting, global, |context, known| {
         misplaced::refuse_filters(&args.inputs.inputs)?;
         let context = &args.configuration.reading(context)?.searching(&mut options.filter, &args.inputs.inputs);

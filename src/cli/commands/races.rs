@@ -48,12 +48,12 @@ pub(in crate::cli) fn run(args: &Arguments, global: &Global) -> Result<u8, Strin
         };
 
         let configured = plan.as_ref().and_then(|plan| RaceOptions::configured(&plan.loaded)).unwrap_or_default();
-        let options = filled!(RaceOptions {
+        let options = RaceOptions {
             isolation: configured.isolation,
             predict: args.predict || configured.predict,
             schema: args.schema.clone().or(configured.schema),
             clock_uncertainty: args.clock_uncertainty.or(configured.clock_uncertainty),
-        });
+        };
 
         let mut inputs = args.inputs.inputs(KeyMode::Auto)?;
         if let Some(plan) = &plan {

@@ -106,7 +106,6 @@ pub(in crate::cli) fn run(args: &Arguments, global: &Global) -> Result<u8, Strin
         ServerNews::Metrics(address) => notes::note(&format!("{name} serves metrics at http://{address}/metrics")),
         ServerNews::Milestone(text) => notes::note(&format!("{:.3} {name} {text}", jiff::Timestamp::now())),
         ServerNews::Warning(text) => notes::note(&format!("{:.3} {name} warning: {text}", jiff::Timestamp::now())),
-        other => notes::note(&format!("{:.3} {name} {other:?}", jiff::Timestamp::now())),
     };
     if global.max_memory.is_some() {
         tell(ServerNews::Warning("--max-memory does not limit a server".to_owned()));

@@ -76,7 +76,7 @@ impl TrialArguments {
     /// The trial, without faults. `name` is that of the default folder; `rate` is the default rate.
     pub(super) fn trial(&self, name: &str, rate: u32) -> TrialPlan {
         let defaults = TrialPlan::new(self.out.clone().unwrap_or_else(|| PathBuf::from("causet-run").join(name)));
-        filled!(TrialPlan {
+        TrialPlan {
             clients: self.clients.map_or(defaults.clients, usize::from),
             duration: self.duration,
             rate: Some(self.rate.unwrap_or(rate)),
@@ -86,7 +86,7 @@ impl TrialArguments {
             fault_interval: self.fault_interval,
             seed: self.seed.unwrap_or(defaults.seed),
             ..defaults.clone()
-        })
+        }
     }
 
     /// The options that a replay of a run with this seed needs, as words of a command line.
@@ -109,7 +109,7 @@ impl TrialArguments {
             Some(_) => (trial.clients, readers(trial.clients, nodes)),
             None => (trial.clients + nodes, nodes),
         };
-        filled!(TrialPlan { clients, readers, ..trial })
+        TrialPlan { clients, readers, ..trial }
     }
 
     /// The number of keys. By default there are no more than clients, which would seldom meet at a key.
@@ -160,7 +160,7 @@ impl TrialArguments {
         let guarantee = Guarantee::Properties { model: workload.model.clone(), properties: options.properties.clone() };
         let request = self.model.or(&workload.model, &workload.model_options).apply(options.into(), &self.reporting)?;
         let test = ClusterTest::new(trial, workload.id, guarantee).checked_by(request);
-        Ok(filled!(ClusterTest { tries_stronger: self.property.is_empty(), ..test }))
+        Ok(ClusterTest { tries_stronger: self.property.is_empty(), ..test })
     }
 }
 

@@ -1,8 +1,8 @@
 //! What `diff` and the detectors say about calls does not depend on the spans inside a process, nor on the end that has the status.
 
 use super::rewrites::Rewrite;
-use causet_analyses::compare::{Calls, changes};
-use causet_analyses::detect::{Settings, Tallies, View, detect};
+use causet_analyses::compare::{Calls, covered_changes};
+use causet_analyses::detect::{Settings, Tallies, View};
 use causet_traces::calls::Family;
 use causet_traces::causal::CausalOutline;
 use causet_traces::store::{SpanKind, SpanStore};
@@ -19,7 +19,10 @@ pub fn said([store, reference]: &[SpanStore; 2]) -> BTreeSet<String> {
     let calls: BTreeSet<[&str; 2]> = calls.map(|span| [span.service_text(), span.name_text()]).collect();
     let usual = Tallies::reference(reference, &normal, |_| true);
     let mut said = BTreeSet::new();
-    for finding in detect(&View::new(store, &graph, &settings), Some(&usual), &settings) {
+    for finding in
+        Tallies::new(&View::until(store, &graph, &settings, &Default::default()).of_all_traces(true), &settings)
+            .judge(Some(&usual), &settings)
+    {
         let place = [&*finding.span.service, &finding.span.operation];
         if calls.contains(&place) && !OF_SPANS.contains(&&*finding.rule) {
             let numbers: Vec<f64> = finding.evidence.iter().map(|number| number.value).collect();
@@ -28,7 +31,7 @@ pub fn said([store, reference]: &[SpanStore; 2]) -> BTreeSet<String> {
     }
     let [base, head] =
         [(reference, &normal), (store, graph.family())].map(|(of, family)| Calls::new(of, family, |_| true));
-    for call in changes(&base, &head).calls {
+    for call in covered_changes(&base, &head, None, &|_| true).0.calls {
         if calls.contains(&[&*call.service, &call.operation]) {
             let what = (call.caller, call.service, call.operation);
             said.insert(format!(

@@ -5,7 +5,6 @@
 
 use crate::kit::{Draws, Random};
 use causet_render::{ALL, Look, by_id};
-use causet_report::filled;
 use causet_report::outcome::{
     Answer, Aspect, CallChange, CallStats, Certainty, Changes, CheckResult, Excuse, ExcuseKind, Expectation,
     ExpectationKind, Finding, Gap, Gate, InputError, LabReport, PairOutcome, ProvokedPair, ProvokedRace, Race,
@@ -119,9 +118,9 @@ impl Generator {
         ] {
             let object = self.plant(answer, true);
             let fingerprint = self.excusable(&object, &["race", "lost-update"], 0.5);
-            races.push(filled!(Race { certainty, object, fingerprint }));
+            races.push(Race { certainty, object, fingerprint, ..Race::default() });
         }
-        self.report.set_races(races, filled!(RaceCoverage { requests: 2, shared_objects: 3 }));
+        self.report.set_races(races, RaceCoverage { requests: 2, shared_objects: 3, ..RaceCoverage::default() });
     }
 
     fn pair(&mut self) {
@@ -129,12 +128,13 @@ impl Generator {
         let request = self.plant(Answer::Violated, counts);
         let fingerprint = self.excusable(&request, &[], 0.3);
         let outcome = self.random.choose(&PairOutcome::RACES);
-        let pair = filled!(ProvokedPair {
+        let pair = ProvokedPair {
             requests: [request.clone(), request],
             outcome,
             fingerprint: fingerprint.clone(),
             race: Some(ProvokedRace::default()),
-        });
+            ..ProvokedPair::default()
+        };
 
         if counts {
             let entry = Expectation::explained(ExpectationKind::Provoked, Answer::Violated, vec![pair.title()]);
@@ -152,7 +152,7 @@ impl Generator {
                 (TestChangeKind::Repeated, Answer::Holds),
                 (TestChangeKind::Other, Answer::Holds),
             ]);
-            changes.push(filled!(TestChange { kind, tests: vec![self.plant(answer, true)] }));
+            changes.push(TestChange { kind, tests: vec![self.plant(answer, true)], ..TestChange::default() });
         }
         self.report.set_test_changes(changes, Some(THRESHOLD), "2 tests compared".to_owned());
     }

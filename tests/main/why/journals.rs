@@ -113,7 +113,7 @@ fn any_journal_is_read_back_and_any_part_of_it_says_where_it_ends() {
             written.push((order, time, message, is_send, from, to, kind, vec![Value::Int(value)]));
             ends.push(writer.bytes.len());
         }
-        let (events, damage) = journal::parse(&writer.bytes);
+        let (events, damage) = journal::parse_while(&writer.bytes, &|| true);
         let read = events.into_iter().map(|of| {
             (
                 of.order,
@@ -129,11 +129,11 @@ fn any_journal_is_read_back_and_any_part_of_it_says_where_it_ends() {
         assert_eq!((read.collect::<Vec<_>>(), damage), (written, None), "seed {seed}");
         let cut = random.below(writer.bytes.len() as u64) as usize;
         let whole = ends.partition_point(|end| *end <= cut) - 1;
-        let (events, damage) = journal::parse(&writer.bytes[..cut]);
+        let (events, damage) = journal::parse_while(&writer.bytes[..cut], &|| true);
         let expected = format!("byte {}: the file ends in the middle of an object", ends[whole]);
         assert_eq!((events.len(), damage), (whole, (ends[whole] < cut).then_some(expected)), "seed {seed}");
     }
-    let nested = journal::parse(&[0xe5; 100_000]).1;
+    let nested = journal::parse_while(&[0xe5; 100_000], &|| true).1;
     assert_eq!(nested.as_deref(), Some("byte 0: nested too deeply"));
 }
 

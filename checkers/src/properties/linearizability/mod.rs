@@ -21,9 +21,6 @@ mod together;
 mod values;
 mod verify;
 
-#[doc(hidden)]
-#[deprecated = "use `causet_checkers::models::AnyModel`"]
-pub use crate::models::AnyModel;
 pub use crate::search::Engine;
 #[doc(hidden)]
 pub use crate::search::{AnyStream, Settled, Stream, Ticket};
@@ -41,16 +38,11 @@ use super::{Decide, Object, PropertyEntry, Subject, TimeUse};
 use crate::budget::{Budget, Meter, Shrink, Stop};
 use crate::history::{History, Value};
 use crate::models::store::Store;
-use crate::models::{Etcd, Transitions, prefixes};
+use crate::models::{AnyModel, Etcd, Transitions, prefixes};
 use crate::order::Sort;
 use crate::search::problem::{self, Problem, Ties};
 use crate::search::{Answer, Rival, Stopped, race, ties};
 use crate::verdict::{Cause, CauseKind, Counterexample, Verdict, Witness};
-
-/// An earlier name of [`Transitions`].
-#[doc(hidden)]
-#[deprecated = "use `causet_checkers::models::Transitions`"]
-pub type Table<'m> = Transitions<'m>;
 
 pub(crate) static ENTRY: PropertyEntry = PropertyEntry {
     id: "linearizable",

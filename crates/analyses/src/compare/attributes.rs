@@ -92,7 +92,6 @@ pub fn distinctions(store: &SpanStore, family: &Family) -> Vec<Distinction> {
 
 /// The values that distinguish some traces from the others: first among requests of the same kind, and then among all, which
 /// shows if the selection prefers a route.
-#[doc(hidden)]
 pub fn selection_values(store: &SpanStore, family: &Family, is_selected: &[bool]) -> Vec<SelectionValue> {
     let stratum = |roots: &[u32]| {
         let traces: Vec<_> =
@@ -113,8 +112,14 @@ pub fn selection_values(store: &SpanStore, family: &Family, is_selected: &[bool]
         let is_flag = found.value.parse::<bool>().is_ok() || found.value.parse::<f64>().is_ok();
         seen.insert((is_flag.then(|| found.attribute.clone()), found.value.clone()))
     });
-    let value = |Distinction { service, attribute, value, with, of, others_with, others, .. }| {
-        filled!(SelectionValue { service, attribute, value, selected_with: with, selected: of, others_with, others })
+    let value = |Distinction { service, attribute, value, with, of, others_with, others, .. }| SelectionValue {
+        service,
+        attribute,
+        value,
+        selected_with: with,
+        selected: of,
+        others_with,
+        others,
     };
     distinct.map(value).collect()
 }

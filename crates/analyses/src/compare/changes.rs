@@ -13,13 +13,7 @@ use causet_checkers::order::Sort;
 use std::cmp::Reverse;
 use std::collections::BTreeSet;
 
-/// What changed from one group of traces to another.
-pub fn changes(base: &Calls, head: &Calls) -> Changes {
-    covered_changes(base, head, None, &|_| true).0
-}
-
-/// All changes, and how far the comparison covers the calls that count for the verdict.
-#[doc(hidden)]
+/// What changed from one group of traces to another, and how far the comparison covers the calls that count for the verdict.
 pub fn covered_changes(
     base: &Calls,
     head: &Calls,

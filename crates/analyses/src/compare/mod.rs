@@ -11,21 +11,15 @@ mod changes;
 mod covered;
 mod difference;
 mod number;
-#[doc(hidden)]
 pub mod pace;
 mod siblings;
-#[doc(hidden)]
 pub mod structure;
 mod totals;
 
 pub use attributes::distinctions;
-#[doc(hidden)]
 pub use attributes::selection_values;
 pub use calls::Calls;
-pub use changes::changes;
-#[doc(hidden)]
 pub use changes::covered_changes;
-#[doc(hidden)]
 pub use totals::CallTotals;
 
 #[cfg(test)]

@@ -91,7 +91,7 @@ fn what_changed_most_comes_first() {
         (Made { failing: 60, ..Made::default() }, Aspect::Errors, ChangeKind::Both, Severity::High, "charge"),
         (Made { no_cart: true, ..Made::default() }, Aspect::Calls, ChangeKind::Vanished, Severity::High, "empty"),
     ] {
-        let changes = changes(&base, &calls(2, made));
+        let changes = covered_changes(&base, &calls(2, made), None, &|_| true).0;
         let call = &changes.calls[0];
         assert_eq!((&*call.operation, call.kind, call.severity), (first, kind, Some(severity)), "{call:?}");
         assert_eq!(call.changed, [aspect]);
@@ -104,7 +104,8 @@ fn what_changed_most_comes_first() {
 #[test]
 fn traffic_that_does_not_differ_has_no_changes() {
     for seed in 0..50 {
-        let changes = changes(&calls(seed, Made::default()), &calls(seed + 1000, Made::default()));
+        let changes =
+            covered_changes(&calls(seed, Made::default()), &calls(seed + 1000, Made::default()), None, &|_| true).0;
         assert_eq!(changes.significant, 0, "seed {seed}: {:?}", changes.calls[0]);
     }
 }

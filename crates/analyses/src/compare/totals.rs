@@ -15,7 +15,6 @@ type Pairs<K, V> = Vec<(K, V)>;
 
 /// Like [`Calls`], for traces that are not in memory together.
 #[derive(Default, Serialize, Deserialize)]
-#[doc(hidden)]
 pub struct CallTotals {
     traces: TimeWindow,
     roots: Pairs<Operation<String>, u64>,
@@ -44,7 +43,6 @@ fn merge_pairs<K: Ord, V>(ours: &mut Pairs<K, V>, theirs: Pairs<K, V>, merge: im
 }
 
 impl CallTotals {
-    #[doc(hidden)]
     pub fn of(calls: Calls) -> Self {
         let part = |(key, Part { calls, errors, durations })| {
             (key, (calls, errors, Histogram::of(durations.into_iter().map(|ns| (ns, 0)))))
@@ -58,7 +56,6 @@ impl CallTotals {
     }
 
     /// Adds the calls of other traces.
-    #[doc(hidden)]
     pub fn merge(&mut self, other: Self) {
         self.traces = self.traces.and(other.traces);
         merge_pairs(&mut self.roots, other.roots, |ours, theirs| *ours += theirs);
@@ -74,7 +71,6 @@ impl CallTotals {
     }
 
     /// Counts are exact, and durations within 1 %.
-    #[doc(hidden)]
     pub fn calls(self) -> Calls {
         let groups = self.groups.into_iter().map(|(kind, group)| (kind, group.group())).collect();
         Calls { traces: self.traces, roots: self.roots.into_iter().collect(), groups }

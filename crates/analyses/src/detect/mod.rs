@@ -21,11 +21,9 @@ mod tally;
 mod unexamined;
 
 pub use consensus_terms::{CONSENSUS_TERMS, ConsensusTerm};
-#[doc(hidden)]
 pub use servers::{FAULTY_SERVER, KnownLeaders, add_server_findings, blame_servers};
 pub use settings::{Settings, Threshold, Thresholds};
 pub use tally::Tally;
-#[doc(hidden)]
 pub use unexamined::Unexamined;
 
 use crate::calls::{Account, Call, CallTable, Family, Identity, Operation};
@@ -113,13 +111,7 @@ struct OperationSpans {
 }
 
 impl<'a> View<'a> {
-    /// Collects what several detectors need. O(spans).
-    pub fn new(store: &'a SpanStore, graph: &'a CausalOutline, settings: &Settings) -> Self {
-        Self::until(store, graph, settings, &Stop::default())
-    }
-
-    /// A view whose search for faulty servers ends when a flag is raised.
-    #[doc(hidden)]
+    /// Collects what several detectors need. O(spans). The search for faulty servers ends when `stop` is raised.
     pub fn until(store: &'a SpanStore, graph: &'a CausalOutline, settings: &Settings, stop: &Stop) -> Self {
         let table = graph.family().table(store);
         let mut operations = Vec::new();
@@ -154,7 +146,6 @@ impl<'a> View<'a> {
     }
 
     /// Says whether these are all traces, so that their tallies will not be merged or used as a reference.
-    #[doc(hidden)]
     #[must_use]
     pub fn of_all_traces(self, is_final: bool) -> Self {
         Self { is_final, ..self }
@@ -200,19 +191,16 @@ impl<'a> View<'a> {
 }
 
 /// The services whose instances are the nodes of a consensus system.
-#[doc(hidden)]
 pub fn consensus_services(store: &SpanStore, settings: &Settings) -> Vec<String> {
     consensus::clusters(store, settings).iter().map(|cluster| store.text(cluster.service).to_owned()).collect()
 }
 
 /// What happened to the servers, if a store has all traces of a cluster. [`Tallies`] have this too.
-#[doc(hidden)]
 pub fn server_account(store: &SpanStore, family: &Family, settings: &Settings) -> Option<ServerAccount> {
     Tallies::of_servers(store, family, settings, true, &Stop::default()).servers
 }
 
 /// The rules that causet.toml can configure.
-#[doc(hidden)]
 pub fn rules() -> impl Iterator<Item = &'static str> + Clone {
     ALL.iter().map(|detector| detector.entry.id).chain([FAULTY_SERVER.id])
 }
@@ -275,7 +263,6 @@ impl Tallies {
     }
 
     /// Only what happened to the servers of a cluster. With `is_final`, the store has all traces.
-    #[doc(hidden)]
     pub fn of_servers(store: &SpanStore, family: &Family, settings: &Settings, is_final: bool, stop: &Stop) -> Self {
         let clusters = consensus::clusters(store, settings);
         if !Run::is_cluster(store, family, !clusters.is_empty()) {
@@ -302,13 +289,11 @@ impl Tallies {
     }
 
     /// What the detectors did not examine.
-    #[doc(hidden)]
     pub fn unexamined(&self) -> impl Iterator<Item = &Unexamined> {
         self.unexamined.iter()
     }
 
     /// The servers whose faults the traces cannot show. Unless these faults are `asked_for`, only those whose spans stop.
-    #[doc(hidden)]
     pub fn unexamined_servers(&self, asked_for: bool) -> Vec<Unexamined> {
         let mut parts = Vec::from_iter(self.members.as_ref().and_then(Members::departures));
         if asked_for {
@@ -319,7 +304,6 @@ impl Tallies {
     }
 
     /// What happened to the servers of a cluster, together with the dead members of other services.
-    #[doc(hidden)]
     pub fn all_servers(&self) -> Option<ServerAccount> {
         let members = self.members.as_ref().and_then(Members::account);
         self.servers().cloned().into_iter().chain(members).reduce(|mut cluster, members| {
@@ -331,19 +315,16 @@ impl Tallies {
     }
 
     /// Whether a limit ended the search for faulty servers.
-    #[doc(hidden)]
     pub fn is_cut_short(&self) -> bool {
         self.is_cut_short
     }
 
     /// The servers that led in these traces.
-    #[doc(hidden)]
     pub fn leaders(&self) -> &KnownLeaders {
         &self.leaders
     }
 
     /// What happened to the servers, if the traces are those of a cluster.
-    #[doc(hidden)]
     pub fn servers(&self) -> Option<&ServerAccount> {
         self.servers.as_ref().or(self.divided.account.as_ref())
     }
@@ -359,7 +340,6 @@ impl Tallies {
     }
 
     /// The part of a reference that the faults of servers need.
-    #[doc(hidden)]
     pub fn of_leaders(store: &SpanStore, counts: impl Fn(usize) -> bool) -> Self {
         Self { leaders: KnownLeaders::of(store, counts), ..Self::default() }
     }
@@ -398,7 +378,6 @@ impl Tallies {
     }
 
     /// The informational findings of `slow-follower`. [`Self::judge`] omits them, since programs take its findings for failures.
-    #[doc(hidden)]
     pub fn short_faults(&self, settings: &Settings) -> Vec<Finding> {
         use consensus::slow_follower::{DETECTOR, short_faults};
         let own = ALL.iter().zip(&self.by_detector).find(|(detector, _)| detector.entry.id == DETECTOR.entry.id);
@@ -427,16 +406,11 @@ pub fn rank(findings: &mut [Finding]) {
     });
 }
 
-/// Runs all detectors on one group of traces.
-pub fn detect(view: &View<'_>, reference: Option<&Tallies>, settings: &Settings) -> Vec<Finding> {
-    Tallies::new(&view.clone().of_all_traces(true), settings).judge(reference, settings)
-}
-
 /// Runs one detector on a store.
 #[cfg(test)]
 fn found_by(detector: &Detector, store: &SpanStore) -> Vec<Finding> {
     let (graph, settings) = (CausalOutline::new(store), Settings::default());
     let thresholds = settings.of(detector);
-    let tally = (detector.tally)(&View::new(store, &graph, &settings), &thresholds);
+    let tally = (detector.tally)(&View::until(store, &graph, &settings, &Default::default()), &thresholds);
     (detector.judge)(&tally, &Tally::default(), &thresholds)
 }

@@ -82,13 +82,11 @@ impl Settings {
     }
 
     /// Lets the informational findings about faults of servers count.
-    #[doc(hidden)]
     pub fn set_fault_severity(&mut self, severity: Severity) {
         self.fault_severity = Some(severity);
     }
 
     /// `None` unless those findings count.
-    #[doc(hidden)]
     pub fn fault_severity(&self) -> Option<Severity> {
         self.fault_severity
     }

@@ -7,7 +7,6 @@ use serde::{Deserialize, Serialize};
 ///
 /// A pass names the part. If there is a `suspicion` and a finding of the rule could fail the run, the verdict is unknown.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
-#[doc(hidden)]
 pub struct Unexamined {
     /// The id of the detector.
     pub rule: String,

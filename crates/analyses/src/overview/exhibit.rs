@@ -26,7 +26,6 @@ const SECOND: u64 = 1_000_000_000;
 
 /// How many traces are shown, and which ones besides those that a report names.
 #[derive(Clone, Copy)]
-#[doc(hidden)]
 pub struct Choice {
     pub traces: usize,
     /// Approximate size of all of them as text.
@@ -36,7 +35,6 @@ pub struct Choice {
 }
 
 /// Adds traces of a store: those that the report names, slow ones, failed ones, and a sample. O(n log n).
-#[doc(hidden)]
 pub fn exhibit_traces(
     store: &SpanStore,
     report: &Report,

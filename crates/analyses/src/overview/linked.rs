@@ -71,7 +71,6 @@ impl<'a> LinkedTrace<'a> {
 }
 
 /// Marks the traces that continue the marked ones too, by span. `None` if there are none.
-#[doc(hidden)]
 pub fn with_linked_jobs(store: &SpanStore, is_marked: &[bool]) -> Option<Vec<bool>> {
     if !store.has_links() {
         return None;

@@ -8,13 +8,10 @@ mod slowest;
 mod timeline;
 mod waterfall;
 
-#[doc(hidden)]
 pub use diagrams::exhibit_diagrams;
-#[doc(hidden)]
 pub use exhibit::{Choice, exhibit_traces};
 pub use timeline::timeline;
 pub use waterfall::{LinksOfTrace, links_of_trace, missing_links, waterfall};
-#[doc(hidden)]
 pub use {
     linked::with_linked_jobs,
     waterfall::{span_events, span_nodes},
@@ -33,10 +30,8 @@ use slowest::slowest;
 use std::collections::{BTreeMap, BTreeSet};
 
 /// Maximum number of slowest traces shown.
-#[doc(hidden)]
 pub const SLOWEST: usize = 5;
 /// Rates are only computed for at least this much time. Smaller timestamps are not wall-clock times.
-#[doc(hidden)]
 pub const SECOND: u64 = 1_000_000_000;
 
 /// Whether a span is selected.
@@ -64,13 +59,11 @@ pub fn overview_of(store: &SpanStore, graph: &CausalOutline, asked: Asked<'_>) -
 }
 
 /// Only the numbers of spans, traces and errors. O(spans).
-#[doc(hidden)]
 pub fn totals(store: &SpanStore) -> Analysis {
     Analysis { summary: Some(summary(store, store.iter())), ..Analysis::default() }
 }
 
 /// What a report without tables needs: it has an opening, findings are grouped by the calls between services, and a slow trace is suggested.
-#[doc(hidden)]
 pub fn brief_overview(store: &SpanStore, graph: &CausalOutline, asked: Asked<'_>) -> Analysis {
     let summary = summary(store, store.iter().filter(|span| asked(*span)));
     let tables = Tables {
@@ -84,7 +77,6 @@ pub fn brief_overview(store: &SpanStore, graph: &CausalOutline, asked: Asked<'_>
 }
 
 /// The parts of an overview that each partition computes: totals, operations, slowest traces and the causal order.
-#[doc(hidden)]
 pub fn mergeable_overview(store: &SpanStore, graph: &CausalOutline, asked: Asked<'_>) -> (Summary, Tables) {
     // First, because it needs the most memory. Detectors may run at the same time, and need more memory later.
     let causal = causal(store, graph);

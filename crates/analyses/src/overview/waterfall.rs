@@ -133,16 +133,13 @@ fn intervals(store: &SpanStore, path: &TracePath) -> Vec<Vec<(u64, u64)>> {
 }
 
 /// The events of the spans of a store that has one trace, by span id and in order of time.
-#[doc(hidden)]
 pub fn span_events(store: &SpanStore) -> BTreeMap<String, Vec<TimedEvent>> {
     let logs = LogKeys::new(store);
     let events = |span: StoredSpan<'_>| {
-        let timed = |event: Event| {
-            filled!(TimedEvent {
-                name: store.text(event.name).to_owned(),
-                offset_ns: event.time.saturating_sub(span.start()),
-                severity: logs.severity(store, event).map(str::to_owned),
-            })
+        let timed = |event: Event| TimedEvent {
+            name: store.text(event.name).to_owned(),
+            offset_ns: event.time.saturating_sub(span.start()),
+            severity: logs.severity(store, event).map(str::to_owned),
         };
         let mut events: Vec<TimedEvent> = span.events().map(timed).collect();
         events.order_by_number(|event| event.offset_ns);
@@ -152,7 +149,6 @@ pub fn span_events(store: &SpanStore) -> BTreeMap<String, Vec<TimedEvent>> {
 }
 
 /// Where the spans of a store that has one trace ran, by span id; only for services with several nodes in it.
-#[doc(hidden)]
 pub fn span_nodes(store: &SpanStore) -> BTreeMap<String, String> {
     let nodes = Nodes::new(store);
     store.iter().filter_map(|span| Some((format!("{:016x}", span.id()), nodes.of(span)?.to_owned()))).collect()

@@ -1,4 +1,4 @@
-//! A cause as data. Rules fill and change these fields; only `sentence` makes words of them, and only `finding` the released types.
+//! A cause as data. Rules fill and change these fields; only `sentence` makes words of them, and only `finding` the types of the report.
 
 use super::calls::parties::Column;
 use super::clue::{Change, Clue};

@@ -31,7 +31,6 @@ pub(super) enum Baseline {
 /// Which traces are compared with normal ones. A selection may differ from them only because of how it was chosen, as the slowest
 /// traces of a steady system do. So nothing is said to have changed in it, or to have begun.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
-#[doc(hidden)]
 pub enum Explained {
     #[default]
     Input,

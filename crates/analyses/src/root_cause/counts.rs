@@ -11,7 +11,6 @@ use serde::{Deserialize, Serialize};
 
 /// What each part is asked.
 #[derive(Serialize, Deserialize)]
-#[doc(hidden)]
 pub struct Question {
     /// Whether it is for the reference, or for the traces to explain.
     pub is_reference: bool,
@@ -20,7 +19,6 @@ pub struct Question {
 
 impl Setting {
     /// The steps of a part of the traces that this is about.
-    #[doc(hidden)]
     pub fn reduce(&self, mut part: SpanStore) -> Steps {
         self.with_calls(&mut part, |calls| Steps::new(calls, |_| true))
     }
@@ -33,7 +31,6 @@ impl Setting {
 
 impl Question {
     /// For one of so many `parts` into which a hash divides the traces.
-    #[doc(hidden)]
     pub fn answer(&self, part: &Steps, parts: usize) -> Answer {
         Census::of_part(part).answer(&self.asked, parts)
     }
@@ -44,7 +41,6 @@ type Ask<'a, E> = &'a mut dyn FnMut(Question) -> Result<Answer, E>;
 
 /// The counts of all parts.
 #[derive(Serialize, Deserialize)]
-#[doc(hidden)]
 pub struct Counts {
     basis: Basis,
     /// Of the traces to explain.
@@ -59,7 +55,6 @@ enum Basis {
 }
 
 impl Counts {
-    #[doc(hidden)]
     pub fn new<E>(setting: Setting, reference: Option<&Setting>, ask: Ask<'_, E>) -> Result<Self, E> {
         let Some(reference) = reference else {
             return Ok(Self { basis: Basis::Unaided(polled(false, &setting, ask, unaided::search)?), setting });
@@ -76,7 +71,6 @@ impl Counts {
     }
 
     /// Like [`compare`](super::compare). What spans add to the counts is taken from a sample of the traces to explain.
-    #[doc(hidden)]
     pub fn compare(&self, mut sample: SpanStore, explained: Explained, analysis: &mut Analysis) {
         self.setting.with_calls(&mut sample, |calls| {
             let roots = Steps::new(calls, |_| false);

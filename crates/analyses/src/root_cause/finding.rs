@@ -1,4 +1,4 @@
-//! The edge: fills the released types from causes. A likely cause is also a finding, so that headlines and `--fail-on` see it.
+//! The edge: fills the report's types from causes. A likely cause is also a finding, so that headlines and `--fail-on` see it.
 
 use super::cause::{Cause, FailureCounts, Passing, Remark, Story};
 use super::clue::Change;
@@ -11,24 +11,20 @@ use crate::outcome::{Analysis, Evidence, Finding, RootCause, Severity, SpanRef};
 use crate::registry::Entry;
 
 /// The rule of these findings.
-#[doc(hidden)]
 pub const FINDING: Entry = Entry::documented(Finding::CAUSE, include_str!("docs/root-cause.md"));
 
 /// The rule of the findings about slowdowns that are no incidents.
-#[doc(hidden)]
 pub const PASSING: Entry = Entry::documented(Finding::PASSING, include_str!("docs/passing-slowdown.md"));
 
 /// Maximum number of examples for a suspect.
 const EXAMPLES: usize = 3;
 
 /// The finding of a cause in its analysis. An unlikely cause has none.
-#[doc(hidden)]
 pub fn finding_of<'a>(analysis: &'a Analysis, cause: &RootCause) -> Option<&'a Finding> {
     analysis.finding_of(cause).map(|at| &analysis.findings[at])
 }
 
 /// Removes the findings of causes from an analysis, and returns those of the causes that it still has, by rank.
-#[doc(hidden)]
 pub fn take_findings(analysis: &mut Analysis) -> Vec<Finding> {
     let mut taken: Vec<Finding> = Vec::new();
     for cause in &analysis.root_causes {

@@ -17,7 +17,7 @@
 //!    add its onset, its error and the services that wait for it, and may pass the blame on. `conclusion` omits warm-ups,
 //!    and merges the causes of all comparisons.
 //! 6. **The edge.** `sentence` makes the words, "`SELECT …` calls from cart rose from 5 ms to 300 ms", and `finding` fills the
-//!    released types.
+//!    report's types.
 //!
 //! Whatever makes a suspect rise or fall beyond its numbers is one of the `rules`, and writes a line to the debug log.
 //!
@@ -76,17 +76,11 @@ mod symptoms;
 mod traffic;
 mod unaided;
 
-#[doc(hidden)]
 pub use calls::setting::Setting;
-#[doc(hidden)]
 pub use census::Answer;
-#[doc(hidden)]
 pub use contrast::Explained;
-#[doc(hidden)]
 pub use counts::{Counts, Question};
-#[doc(hidden)]
 pub use finding::{FINDING, PASSING, finding_of, take_findings};
-#[doc(hidden)]
 pub use steps::Steps;
 pub use traffic::Traffic;
 
@@ -138,7 +132,6 @@ pub fn compare(store: &SpanStore, family: &Family, normal: Option<&Traffic>, ana
 }
 
 /// [`compare`], which also adds the finding of each likely cause. Only that has its severity.
-#[doc(hidden)]
 pub fn compare_with_findings(
     store: &SpanStore,
     family: &Family,

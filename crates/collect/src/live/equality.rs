@@ -223,7 +223,8 @@ fn ruling(summary: &CheckSummary) -> Ruling {
 }
 
 fn check_store(property: &str, calls: &[Call], settled: Option<i64>) -> CheckResult {
-    let data = causet_report::filled!(Data { spans: spans(calls), traces: vec![InputAccount::default()] });
+    let mut data = Data::from(spans(calls));
+    data.traces.push(InputAccount::default());
 
     let until = settled.map(|time| Moment::At(time.max(0) as u64 + 1));
     let report = causet_pipeline::check(&data, &CheckOptions { until, ..options(property) }, &Context::default());

@@ -39,7 +39,6 @@ use tokio::sync::oneshot;
 use traffic::{hash, sample};
 
 /// Receives violations and findings as they appear.
-#[doc(hidden)]
 pub type Publish = Arc<dyn Fn(&Report) + Send + Sync>;
 
 /// How often operations are checked after new ones have arrived.
@@ -72,7 +71,6 @@ pub(super) struct Past {
 
 /// The traces of the last minute, and their analysis.
 #[derive(Clone, Default)]
-#[doc(hidden)]
 pub struct Snapshot {
     pub data: Arc<Data>,
     pub report: Report,

@@ -7,10 +7,8 @@ use causet_report::outcome::{Coverage, Judge, OmissionEffect, Report};
 use causet_report::units::counted;
 
 #[derive(Default)]
-#[doc(hidden)]
 pub struct CheckSummary {
     /// The violations that no late span has explained.
-    #[doc(hidden)]
     pub violations: u64,
     pub(super) counts: MonitorCounts,
     /// The operations on keys and registers that had not settled at the end.
@@ -92,18 +90,15 @@ impl CheckSummary {
     }
 
     /// Whether there were operations, but none of them was checked.
-    #[doc(hidden)]
     pub fn has_no_verdict(&self) -> bool {
         self.counts.checked == 0 && self.left() + self.unsettled + self.missing + self.weak > 0
     }
 
     /// Whether there was a violation that only clock skew or the long silence of a client may explain.
-    #[doc(hidden)]
     pub fn has_suspicion(&self) -> bool {
         self.counts.suspicion.is_some() || matches!(&self.undecided, Some(Undecided::Suspected(_)))
     }
 
-    #[doc(hidden)]
     pub fn has_operations(&self) -> bool {
         self.operations() + self.malformed + self.missing + self.unselected > 0
     }
@@ -119,7 +114,6 @@ impl CheckSummary {
     }
 
     /// A run in which no result could be checked is unknown.
-    #[doc(hidden)]
     pub fn coverage(&self) -> Coverage {
         let counts = &self.counts;
         let mut coverage = Coverage::given(Judge::Live, self.operations()).decided(counts.checked);

@@ -30,7 +30,6 @@ const MAX_WINDOW: Duration = Duration::from_secs(600);
 const MOST: [usize; 3] = [200_000, 128 << 20, 10_000];
 
 /// The traces of the last minute. It reads no clock, so that it also runs in simulated time.
-#[doc(hidden)]
 pub struct LiveTraces {
     /// How late spans may be.
     delay: Duration,
@@ -107,7 +106,7 @@ impl LiveTraces {
         if !std::mem::take(&mut self.is_changed) {
             return None;
         }
-        let mut data = causet_report::filled!(Data { spans: self.select(|id| self.is_complete(id)) });
+        let mut data = Data::from(self.select(|id| self.is_complete(id)));
         if data.spans.is_empty() {
             return None;
         }

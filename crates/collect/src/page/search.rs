@@ -230,7 +230,7 @@ fn analysis(explorer: &Explorer, reference: &[String], parameters: &Parameters) 
 
     let has_spans = report.inputs.iter().any(|input| input.spans > 0);
     if !has_spans && report.inputs.iter().any(|input| input.operations > 0) {
-        let request = causet_report::filled!(CheckOptions { follows_workload: true, ..CheckOptions::default() });
+        let request = CheckOptions { follows_workload: true, ..CheckOptions::default() };
         let checked = causet_pipeline::check_each(&explorer.inputs, &request, &explorer.context, |_| {});
         report = explorer.concealed(Ok(checked), &explorer.context)?;
     }

@@ -129,7 +129,6 @@ impl ClusterOptions {
 }
 
 /// The spans or the log records of a request.
-#[doc(hidden)]
 pub trait Items: Sync {
     /// Where other instances receive them.
     const PATH: &'static str;

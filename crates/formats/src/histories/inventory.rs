@@ -177,7 +177,7 @@ impl Inventory {
             let line = doubt.map_or(sighting.first, |(_, at)| at).line;
             let position = format!("{} {line}", if has_rows { "row" } else { "line" });
             let settings = key.map_or_else(|| advice::for_jepsen(path), |key| advice::settings(path, sighting, key));
-            filled!(UnreadField { field: path.clone(), position, kind, settings })
+            UnreadField { field: path.clone(), position, kind, settings, ..UnreadField::default() }
         };
         fields.into_iter().map(field).collect()
     }

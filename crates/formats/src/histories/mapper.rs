@@ -28,7 +28,6 @@ use causet_checkers::vocabulary::outcomes::{FAIL, NOT_OK, is_timeout};
 use std::collections::BTreeMap;
 
 /// The process of a history without processes that is merged with others, which gives it the name of its file.
-#[doc(hidden)]
 pub const UNNAMED: &str = "client";
 
 pub(super) struct Mapper {

@@ -43,5 +43,4 @@ mod values;
 
 pub(super) use assemble::Assembly;
 pub(super) use infer::is_operation;
-#[doc(hidden)]
 pub use mapper::UNNAMED as UNNAMED_PROCESS;

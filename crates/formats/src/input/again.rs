@@ -11,12 +11,9 @@ use std::sync::Arc;
 pub(crate) type ReadFile<'a> = &'a mut dyn FnMut(&Path, &mut Source) -> Result<(), String>;
 
 /// How files are read again.
-#[doc(hidden)]
 pub struct Rereading<'a> {
-    #[doc(hidden)]
     pub options: &'a Arc<ReadOptions>,
     /// All files end early once this returns `false`.
-    #[doc(hidden)]
     pub go_on: Arc<dyn Fn() -> bool + Send + Sync>,
 }
 
@@ -26,7 +23,6 @@ impl Rereading<'_> {
     ///
     /// # Errors
     /// The first file that can't be read to its end, and why.
-    #[doc(hidden)]
     pub fn each(&self, paths: &[PathBuf], read: ReadFile<'_>) -> Result<(), String> {
         if let Some(archive) = paths.iter().flat_map(|path| path.ancestors().skip(1)).find(|above| above.is_file()) {
             return self.open(archive, Source::open(archive), paths, MAX_DEPTH, read);
@@ -89,7 +85,6 @@ impl Rereading<'_> {
 }
 
 /// The content of a file whose path may lead through archives; `None` if there is no such file.
-#[doc(hidden)]
 pub fn content(path: &Path) -> Option<Result<Vec<u8>, String>> {
     if path.is_file() {
         return Some(std::fs::read(path).map_err(|error| format!("{}: {error}", path.display())));

@@ -110,12 +110,9 @@ pub(crate) fn is_dead_link(path: &Path) -> bool {
 
 /// What a run says about itself.
 #[derive(Clone, Debug, Default)]
-#[doc(hidden)]
 pub struct JepsenRun {
     /// The names of the run's folder and of the one above it, which is the name of the test.
-    #[doc(hidden)]
     pub folders: String,
-    #[doc(hidden)]
     pub has_maelstrom_files: bool,
     /// The words at the beginning of the log, and then of the serialized test. Depending on the version of Jepsen, each has
     /// the command line, all options, or both.
@@ -124,7 +121,6 @@ pub struct JepsenRun {
 
 impl JepsenRun {
     /// The run whose history a file is, if any.
-    #[doc(hidden)]
     pub fn of(history: &Path) -> Option<Self> {
         if !HISTORIES.contains(&plain_name(history)) {
             return None;
@@ -148,7 +144,6 @@ impl JepsenRun {
     }
 
     /// For each mention of an option, as `--name`, `-n` or `:name`, the words that follow it.
-    #[doc(hidden)]
     pub fn after<'r>(&'r self, option: &'r str) -> impl Iterator<Item = &'r [String]> {
         (0..self.words.len())
             .filter(move |&at| self.words[at].trim_start_matches('-') == option)
@@ -156,13 +151,11 @@ impl JepsenRun {
     }
 
     /// Whether a switch was on the command line, or is logged as true.
-    #[doc(hidden)]
     pub fn is_on(&self, option: &str) -> bool {
         self.value(option) == Some("true") || self.words.iter().any(|word| word.strip_prefix("--") == Some(option))
     }
 
     /// The value at the first mention of an option.
-    #[doc(hidden)]
     pub fn value<'r>(&'r self, option: &'r str) -> Option<&'r str> {
         self.after(option).find_map(<[String]>::first).map(String::as_str)
     }

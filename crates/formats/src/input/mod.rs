@@ -1,10 +1,8 @@
 //! Loading an input: opens it, recognizes its format, reads it, and reports what was read and skipped.
 
-#[doc(hidden)]
 pub mod again;
 mod etcd_report;
 mod ignore;
-#[doc(hidden)]
 pub mod jepsen_run;
 mod joined;
 mod layout;
@@ -20,7 +18,6 @@ use crate::outcome::{InputAccount, InputError, InputState, RemarkKind};
 use crate::store::ReadPosition;
 use crate::stream::archive::escaped;
 use crate::stream::filter::LineFilter;
-#[doc(hidden)]
 pub use crate::stream::hits::HitsPage;
 use crate::stream::source::PageShape;
 use crate::stream::source::Watch;
@@ -36,11 +33,9 @@ use causet_checkers::history::History;
 pub use ignore::{HIDDEN, IgnoreRules};
 use jepsen_run::JepsenRun;
 use layout::Detected;
-#[doc(hidden)]
 pub use search::is_backend;
 use search::is_segment;
 pub use search::{expand, not_a_glob};
-#[doc(hidden)]
 pub use spool::spool_standard_input;
 use std::io;
 use std::path::{Path, PathBuf};
@@ -78,7 +73,6 @@ pub enum InputPlace {
 
 impl InputPlace {
     /// The URL, if the input is a backend. Only `pipeline::read` reads those.
-    #[doc(hidden)]
     pub fn backend(&self) -> Option<&str> {
         let Self::File { path, .. } = self else { return None };
         path.to_str().filter(|path| is_backend(path))
@@ -125,45 +119,12 @@ pub fn continuation(places: &[InputPlace]) -> Vec<PathBuf> {
     stream.filter(|path| !is_empty(path)).cloned().collect()
 }
 
-/// Reads one input into `reading`: appends spans, and replaces the history.
-///
-/// `watch` is called with the number of bytes read so far and can end the input early by returning `false`. `rest`
-/// lists the files that continue the same stream ([`continuation`]), and `stream` is the state left by the previous
-/// file. All files of a rotated history are read with the first one; for the others, the result is `None`. An unknown
-/// format is an error if the user named the file; a file found in a folder may be ignored by its name, or else its account
-/// says that it is unreadable.
-///
-/// # Errors
-/// When the input can't be opened, has an unknown format, or is damaged from the start. An archive of several files is an
-/// error too; `pipeline::read` reads those.
-pub fn load(
-    place: &InputPlace,
-    rest: &[PathBuf],
-    stream: &mut RotatedStream,
-    format: Option<&'static Format>,
-    reading: &mut Reading,
-    watch: Box<dyn FnMut(u64) -> bool + Send>,
-) -> Result<Option<InputAccount>, InputError> {
-    let how = Loading { format, ignore: &IgnoreRules::default(), options: &Arc::default() };
-    match open_place(place, rest, stream, &how, reading, watch)? {
-        Opened::Nothing => Ok(None),
-        Opened::File(loaded) => Ok(Some(loaded.account)),
-        Opened::Archive(..) => {
-            Err(InputError { path: place.name(), position: None, message: "an archive of several files".to_owned() })
-        }
-    }
-}
-
 /// How inputs are loaded.
-#[doc(hidden)]
 pub struct Loading<'a> {
     /// The format; `None`: recognized by content.
-    #[doc(hidden)]
     pub format: Option<&'static Format>,
     /// For the members of archives.
-    #[doc(hidden)]
     pub ignore: &'a IgnoreRules,
-    #[doc(hidden)]
     pub options: &'a Arc<ReadOptions>,
 }
 
@@ -175,35 +136,24 @@ impl Loading<'_> {
 
 /// What was read from a file, apart from its spans.
 #[derive(Default)]
-#[doc(hidden)]
 pub struct Loaded {
-    #[doc(hidden)]
     pub account: InputAccount,
-    #[doc(hidden)]
     pub history: Option<History>,
     /// Whether its spans are all marks of the Redis hooks.
-    #[doc(hidden)]
     pub has_only_marks: bool,
     /// The Jepsen run in an archive that the history belongs to.
-    #[doc(hidden)]
     pub run: Option<JepsenRun>,
     /// What the reader assumed, and what it warns about.
-    #[doc(hidden)]
     pub notes: Vec<(RemarkKind, String)>,
     /// For the pages of an export: whether the last one has a token for a further page.
-    #[doc(hidden)]
     pub has_next_page: Option<bool>,
     /// See [`Source::hits`].
-    #[doc(hidden)]
     pub hits: Vec<HitsPage>,
     /// See [`Source::omitted_result`].
-    #[doc(hidden)]
     pub omitted_result: Option<crate::OmittedResult>,
     /// See [`Source::unread`].
-    #[doc(hidden)]
     pub unread: Option<crate::outcome::Skip>,
     /// See [`Source::unread_fields`].
-    #[doc(hidden)]
     pub unread_fields: Vec<crate::outcome::UnreadField>,
 }
 
@@ -227,8 +177,13 @@ enum Opened {
     Archive(crate::stream::archive::Members, Box<Source>),
 }
 
-/// Like [`load`], for a file or all files of an archive.
-#[doc(hidden)]
+/// Reads a file, or all files of an archive, into `reading`: appends spans, and replaces the history.
+///
+/// `watch` is called with the number of bytes read so far and can end the input early by returning `false`. `rest`
+/// lists the files that continue the same stream ([`continuation`]), and `stream` is the state left by the previous
+/// file. All files of a rotated history are read with the first one; for the others, the result is empty. An unknown
+/// format is an error if the user named the file; a file found in a folder may be ignored by its name, or else its account
+/// says that it is unreadable.
 pub fn load_all(
     place: &InputPlace,
     rest: &[PathBuf],
@@ -464,7 +419,6 @@ fn store_name(place: &InputPlace) -> Option<StoreName> {
 
 /// Whether an input is a damaged file that was found in the collector's store. Even if nothing is left of it, that is
 /// damage to a part of the store, and no reason to refuse the rest.
-#[doc(hidden)]
 pub fn is_damaged_part_of_store(place: &InputPlace, input: &InputAccount) -> bool {
     let is_found = matches!(place, InputPlace::File { named: false, .. });
     is_found
@@ -491,7 +445,6 @@ pub fn recorded(path: &Path) -> Option<&'static str> {
 }
 
 /// Whether a regular file is compressed, as a whole or by its format.
-#[doc(hidden)]
 pub fn is_compressed(path: &Path) -> bool {
     let mut head = Vec::new();
     let read =

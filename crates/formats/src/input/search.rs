@@ -68,7 +68,6 @@ pub fn expand(
 }
 
 /// Whether an input is a server such as `jaeger+http://localhost:16686`, and no path.
-#[doc(hidden)]
 pub fn is_backend(input: &str) -> bool {
     let is_word = |word: &str| !word.is_empty() && word.bytes().all(|byte| byte.is_ascii_alphabetic());
     let is_web = |scheme: &str| scheme == "http" || scheme == "https";

@@ -56,7 +56,6 @@ impl Spool {
 }
 
 /// From now on, the input `-` is copied to a temporary file before it is read.
-#[doc(hidden)]
 pub fn spool_standard_input() {
     IS_WANTED.store(true, Ordering::Relaxed);
 }

@@ -289,7 +289,6 @@ const WORDS: [(Meaning, Words); 6] = [
 
 impl HistoryMapping {
     /// Whether events are ordered by their times instead of their lines.
-    #[doc(hidden)]
     pub fn orders_by_time(&self) -> bool {
         self.order == Some(EventOrder::Time)
     }
@@ -354,7 +353,6 @@ impl HistoryMapping {
     }
 
     /// The names under which the file has an operation.
-    #[doc(hidden)]
     pub fn recorded_names<'a>(&'a self, function: &'a str) -> Vec<&'a str> {
         let names =
             Vec::from_iter(self.operations.keys().map(String::as_str).filter(|name| self.function(name) == function));

@@ -13,7 +13,6 @@ pub(crate) const MAX_DEPTH: usize = 128;
 
 /// How inputs are read. A `pipeline::Context` passes it to every reader.
 #[derive(Clone, Debug, Default)]
-#[non_exhaustive]
 pub struct ReadOptions {
     /// The sizes past which an input is refused.
     pub limits: InputLimits,
@@ -25,16 +24,12 @@ pub struct ReadOptions {
     pub merges: bool,
     /// Whether histories are read for a model of the user's: the name of an operation implies nothing about its values, and
     /// the other fields of its records are kept.
-    #[doc(hidden)]
     pub is_literal: bool,
     /// Whether spans stay as they were sent, without the log records that name them.
-    #[doc(hidden)]
     pub omits_logs: bool,
     /// Whether the verb needs traces, so that advice on an unknown format is about those.
-    #[doc(hidden)]
     pub expects_traces: bool,
     /// Of Parquet files with an index, only these traces are read.
-    #[doc(hidden)]
     pub traces: Option<std::sync::Arc<spans::WantedTraces>>,
     /// What a field that nothing reads does to a verdict: `unknown-fields` in causet.toml.
     pub unknown_fields: UnknownFields,
@@ -44,13 +39,11 @@ pub struct ReadOptions {
 
 impl ReadOptions {
     /// The fields of histories that the user has declared irrelevant.
-    #[doc(hidden)]
     pub fn ignored(&self) -> impl Iterator<Item = &String> {
         self.mapping.ignore.iter().chain(&self.ignored_fields)
     }
 
     /// Whether a field of a history is one of them, or a part of one.
-    #[doc(hidden)]
     pub fn ignores(&self, path: &str) -> bool {
         self.ignored().any(|entry| crate::text::names::covers(entry, path))
     }
@@ -59,7 +52,6 @@ impl ReadOptions {
 /// What a field that is neither read nor ignored does to a verdict.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Deserialize, Serialize)]
 #[serde(rename_all = "kebab-case")]
-#[non_exhaustive]
 pub enum UnknownFields {
     /// The verdict names the field as its condition.
     #[default]

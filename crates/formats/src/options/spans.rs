@@ -11,7 +11,6 @@ use std::path::PathBuf;
 
 /// The traces to read.
 #[derive(Debug)]
-#[doc(hidden)]
 pub struct WantedTraces {
     pub(crate) keys: HashSet<u64>,
     /// Of the keys, ascending.

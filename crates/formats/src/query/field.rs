@@ -11,7 +11,6 @@ use std::cmp::Ordering;
 
 /// A field of a span, named as in the gate's conditions.
 #[derive(Clone, Debug, PartialEq, Eq)]
-#[doc(hidden)]
 pub enum SpanField {
     Service,
     Operation,
@@ -31,12 +30,10 @@ pub enum SpanField {
 const MEASURES: [&str; 5] = ["count", "errors", "p50_ns", "p90_ns", "p99_ns"];
 
 impl SpanField {
-    #[doc(hidden)]
     pub const BUILT_IN: [(&str, Self); 4] =
         [("service", Self::Service), ("operation", Self::Operation), ("kind", Self::Kind), ("status", Self::Status)];
 
     /// Parses a built-in field, the key of an attribute, or `attribute("key")`, which can name any key.
-    #[doc(hidden)]
     pub fn parse(text: &str) -> Result<Self, String> {
         let text = text.trim();
         if let Some((_, field)) = Self::BUILT_IN.into_iter().find(|(name, _)| *name == text) {
@@ -81,13 +78,11 @@ impl SpanField {
     }
 
     /// Its name in the rows of a query.
-    #[doc(hidden)]
     pub fn name(&self) -> String {
         self.column(&MEASURES)
     }
 
     /// Its distinct values in these spans as text, as a condition compares them, and the position of each span's among them.
-    #[doc(hidden)]
     pub fn texts(&self, store: &SpanStore, spans: &[u32]) -> (Vec<Option<String>>, Vec<u32>) {
         let FieldValues { codes, distinct } = self.values(store, spans);
         (distinct.into_iter().map(text_of).collect(), codes)
@@ -179,7 +174,6 @@ fn interval(nanos: u64, seconds: u64) -> Option<String> {
 }
 
 /// The text that a condition compares.
-#[doc(hidden)]
 pub fn text_of(value: Value) -> Option<String> {
     match value {
         Value::Null => None,
@@ -194,7 +188,6 @@ fn plain_json(store: &SpanStore, value: Any) -> Value {
 }
 
 /// Splits a list of fields at its commas, except those in the quotes of `attribute("…")`.
-#[doc(hidden)]
 pub fn split_fields(list: &str) -> Vec<String> {
     let (mut fields, mut quote) = (Vec::new(), None);
     let mut field = String::new();

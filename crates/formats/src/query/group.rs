@@ -14,7 +14,6 @@ use std::cmp::Ordering;
 
 /// Further columns, with the numbers in an attribute.
 #[derive(Clone, Debug, PartialEq, Eq)]
-#[doc(hidden)]
 pub enum AttributeMeasure {
     Sum(String),
     Percentiles(String),
@@ -27,14 +26,12 @@ const OF_DURATIONS: [f64; 3] = [0.5, 0.9, 0.99];
 type Measured = Vec<(Option<Number>, f64)>;
 
 impl AttributeMeasure {
-    #[doc(hidden)]
     pub fn key(&self) -> &str {
         let (Self::Sum(key) | Self::Percentiles(key)) = self;
         key
     }
 
     /// The names of its columns.
-    #[doc(hidden)]
     pub fn columns(&self) -> Vec<String> {
         match self {
             Self::Sum(key) => vec![format!("sum({key})")],
@@ -43,7 +40,6 @@ impl AttributeMeasure {
     }
 
     /// Whether it depends on how spans are nested.
-    #[doc(hidden)]
     pub fn sums_usage(&self) -> bool {
         matches!(self, Self::Sum(key) if is_usage(key))
     }
@@ -167,7 +163,6 @@ impl Dictionary {
 }
 
 /// The groups of a query, to which batches of whole traces are added. Without fields, all spans are one group.
-#[doc(hidden)]
 pub struct Groups {
     by: Vec<(SpanField, Dictionary)>,
     measures: Vec<AttributeMeasure>,
@@ -178,14 +173,12 @@ pub struct Groups {
 }
 
 impl Groups {
-    #[doc(hidden)]
     pub fn new(by: &[SpanField], measures: &[AttributeMeasure]) -> Self {
         let by = by.iter().map(|field| (field.clone(), Dictionary::default())).collect();
         Self { by, measures: measures.to_vec(), groups: HashMap::default(), durations: 0, has_rounded: false }
     }
 
     /// Adds some spans of a store. Once there are more than `exact_durations`, those of large groups go into histograms.
-    #[doc(hidden)]
     pub fn add(&mut self, store: &SpanStore, spans: &[u32], exact_durations: usize) {
         let fields: Vec<FieldValues> = self.by.par_iter().map(|(field, _)| field.values(store, spans)).collect();
         let sampling = Sampling::new(store);
@@ -223,14 +216,12 @@ impl Groups {
     }
 
     /// Whether some percentiles of durations come from histograms, with an error below 1 %.
-    #[doc(hidden)]
     pub fn has_rounded(&self) -> bool {
         self.has_rounded
     }
 
     /// The rows of the `limit` largest groups, and the number of other groups. Groups of the same size are in the order of
     /// their values.
-    #[doc(hidden)]
     pub fn rows(self, limit: usize) -> (Vec<QueryRow>, usize) {
         let Self { by, measures, groups, .. } = self;
         let mut groups: Vec<(Vec<u32>, Group)> = groups.into_iter().collect();
@@ -249,7 +240,7 @@ impl Groups {
                 measures.iter().zip(&mut group.measured).flat_map(|(measure, numbers)| measure.cells(numbers));
             let cells = (0..by.len()).map(|field| value(field, &codes).clone()).chain(measured);
             let fields = names.iter().cloned().zip(cells).collect();
-            filled!(QueryRow { fields, count: group.count, errors: group.errors, p50_ns, p90_ns, p99_ns })
+            QueryRow { fields, count: group.count, errors: group.errors, p50_ns, p90_ns, p99_ns }
         };
         (groups.into_par_iter().map(row).collect(), omitted)
     }

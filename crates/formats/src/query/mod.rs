@@ -9,10 +9,7 @@ mod group;
 mod order;
 
 pub use crate::conditions::attribute_keys;
-#[doc(hidden)]
 pub use field::{SpanField, split_fields, text_of};
 pub use frame::{polars, span_frame};
-#[doc(hidden)]
 pub use group::{AttributeMeasure, Groups};
-#[doc(hidden)]
 pub use order::GroupOrder;

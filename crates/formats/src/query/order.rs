@@ -6,7 +6,6 @@ use crate::outcome::QueryRow;
 use causet_checkers::order::Sort;
 
 /// A column to sort by, and the direction. Rows without a value come last in both directions.
-#[doc(hidden)]
 pub struct GroupOrder {
     column: GroupColumn,
     ascends: bool,
@@ -49,7 +48,6 @@ impl GroupColumn {
 
 impl GroupOrder {
     /// Parses `COLUMN`, `COLUMN:asc` or `COLUMN:desc`. By default, fields ascend and numbers descend.
-    #[doc(hidden)]
     pub fn parse(text: &str, by: &[SpanField], measures: &[AttributeMeasure]) -> Result<Self, String> {
         let (name, ascends) = Self::split_direction(text);
         let column = GroupColumn::parse(name, by, measures)?;
@@ -58,7 +56,6 @@ impl GroupOrder {
     }
 
     /// The column of an order, and whether it ascends, if the text says so. Other colons belong to the name.
-    #[doc(hidden)]
     pub fn split_direction(text: &str) -> (&str, Option<bool>) {
         match text.rsplit_once(':') {
             Some((name, "asc")) => (name, Some(true)),
@@ -68,7 +65,6 @@ impl GroupOrder {
     }
 
     /// The first `limit` rows, and the number of other groups. Among equal rows, the largest group comes first.
-    #[doc(hidden)]
     pub fn rows(&self, groups: Groups, limit: usize) -> (Vec<QueryRow>, usize) {
         let (mut rows, _) = groups.rows(usize::MAX);
         rows.order_by(|a, b| {

@@ -9,7 +9,6 @@ use foldhash::quality::FixedState;
 use std::hash::BuildHasher;
 
 /// One response to a search.
-#[doc(hidden)]
 pub struct HitsPage {
     /// The hits of the whole search; 0 if they were not counted.
     total: usize,
@@ -34,13 +33,11 @@ impl HitsPage {
     }
 
     /// Whether the search has hits beside those of this response.
-    #[doc(hidden)]
     pub fn is_part(&self) -> bool {
         self.is_lower_bound || self.hits.len() < self.total
     }
 
     /// What some responses lack together, if anything.
-    #[doc(hidden)]
     pub fn shortfall(pages: &[Self]) -> Option<String> {
         // Each total is that of another search.
         let mut totals = HashSet::default();

@@ -3,8 +3,7 @@
 //! The types here are the keys of the file. An unknown key is an error with its line and a suggestion. Ids (models,
 //! detectors, …) and expressions are resolved by `causet::pipeline`; [`Loaded`] knows the position of each.
 //!
-//! [`Config`], [`Check`], [`Suppress`] and the hidden sections may gain keys: add a field here and a property to the schema. The
-//! other sections are also released types, so `causet` must keep a copy of one before it gains a field.
+//! A new key needs a field here, and a property in the schema.
 
 pub mod lists;
 mod load;

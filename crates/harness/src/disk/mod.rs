@@ -32,7 +32,6 @@ pub use unavailable::Disk;
 
 /// What a fault has done to a file.
 #[derive(Clone, Debug, PartialEq, Eq)]
-#[doc(hidden)]
 pub struct FileChange {
     /// Within the data folder.
     pub path: std::path::PathBuf,
@@ -40,7 +39,6 @@ pub struct FileChange {
 }
 
 #[derive(Clone, Copy, Debug)]
-#[doc(hidden)]
 pub enum DamageKind {
     BitFlip,
     Truncation,

@@ -39,7 +39,6 @@ const DEVICE: &str = "/dev/fuse";
 const MAX_SYNCS_BEFORE_STALL: u64 = 3;
 
 /// The data folder of a node, which can lose power. One command at a time may use it, with all its descendants.
-#[doc(hidden)]
 pub struct Disk {
     folder: PathBuf,
     device: Arc<Mutex<Device>>,

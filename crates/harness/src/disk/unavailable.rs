@@ -7,7 +7,6 @@ use std::path::Path;
 use std::process::Command;
 use std::time::Instant;
 
-#[doc(hidden)]
 pub enum Disk {}
 
 fn refusal(fault: &str) -> String {
@@ -16,50 +15,38 @@ fn refusal(fault: &str) -> String {
 }
 
 impl Disk {
-    #[doc(hidden)]
     pub fn check(fault: &str) -> Result<(), String> {
         Err(refusal(fault))
     }
 
-    #[doc(hidden)]
     pub fn load(_: &Path) -> Result<Self, String> {
         Err(refusal("power-loss"))
     }
 
-    #[doc(hidden)]
     pub fn attach(&self, _: &mut Command) -> io::Result<()> {
         match *self {}
     }
 
-    #[doc(hidden)]
     pub fn sync_all(&self) {}
 
-    #[doc(hidden)]
     pub fn stall_syncs(&self) {}
 
-    #[doc(hidden)]
     pub fn cut_power(&self) {}
 
-    #[doc(hidden)]
     pub fn begin_run(&self, _: bool) {}
 
-    #[doc(hidden)]
     pub fn seed_power_loss(&self, _: Option<u64>, _: bool) {}
 
-    #[doc(hidden)]
     pub fn damage(&self, _: DamageKind, _: &dyn Fn(&Path) -> bool, _: u64) -> bool {
         match *self {}
     }
 
-    #[doc(hidden)]
     pub fn undo_damage(&self) {}
 
-    #[doc(hidden)]
     pub fn take_changes(&self) -> Vec<FileChange> {
         match *self {}
     }
 
-    #[doc(hidden)]
     pub fn was_written_during(&self, _: &Range<Instant>) -> bool {
         match *self {}
     }
@@ -72,12 +59,10 @@ impl Disk {
         match *self {}
     }
 
-    #[doc(hidden)]
     pub fn was_written(&self) -> bool {
         match *self {}
     }
 
-    #[doc(hidden)]
     pub fn save(&self) -> Result<(), String> {
         match *self {}
     }

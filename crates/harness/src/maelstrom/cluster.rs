@@ -50,13 +50,10 @@ pub struct MaelstromCluster {
     disks: Option<Vec<Disk>>,
     /// By client of `kafka`. They outlast a timeout, so that a final poll can be repeated.
     consumers: Mutex<BTreeMap<usize, Arc<Mutex<Consumer>>>>,
-    #[doc(hidden)]
     pub watch: NodeWatch,
     /// Whether a client moves to the next node after error 11.
-    #[doc(hidden)]
     pub clients_move: bool,
     /// Whether the program may speak the lockstep protocol.
-    #[doc(hidden)]
     pub offers_lockstep: bool,
     is_lockstep: bool,
 }

@@ -6,7 +6,6 @@ use std::str::FromStr;
 use std::time::Duration;
 
 /// The distribution of latencies around their mean.
-#[doc(hidden)]
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum LatencyDistribution {
     Constant,

@@ -23,11 +23,8 @@ mod topology;
 mod tracing;
 
 pub use cluster::MaelstromCluster;
-#[doc(hidden)]
 pub use latency::LatencyDistribution;
-#[doc(hidden)]
 pub use lockstep::{ProgramAudit, ProgramCoverage, SimulatedProgram};
-#[doc(hidden)]
 pub use node_watch::NodeWatch;
 pub use program::NodeProgram;
 pub use topology::Topology;

@@ -9,7 +9,6 @@ const MAX_LINE_BYTES: usize = 64 << 10;
 type Printer = dyn Fn(&str) + Send;
 
 /// What is shown while the nodes run.
-#[doc(hidden)]
 #[derive(Clone, Default)]
 pub struct NodeWatch {
     /// Gets each line.

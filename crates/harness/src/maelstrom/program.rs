@@ -10,7 +10,6 @@ use std::time::Duration;
 
 /// A program, and how its nodes are connected.
 #[derive(Clone, Debug)]
-#[non_exhaustive]
 pub struct NodeProgram {
     /// The executable.
     pub path: PathBuf,
@@ -24,16 +23,12 @@ pub struct NodeProgram {
     pub latency: Duration,
     /// The neighbors in the workload `broadcast`.
     pub topology: Topology,
-    #[doc(hidden)]
     pub latency_distribution: LatencyDistribution,
     /// How long a node may take to answer `init` or `topology`.
-    #[doc(hidden)]
     pub setup_timeout: Duration,
     /// Whether each client counts its `msg_id` from 1. Otherwise no two requests have the same.
-    #[doc(hidden)]
     pub numbers_requests_by_client: bool,
     /// The names of the nodes, if they are not `n1`, `n2` and so on.
-    #[doc(hidden)]
     pub names: Option<Vec<String>>,
 }
 
@@ -87,7 +82,6 @@ impl NodeProgram {
     }
 
     /// The same with these nodes. A name must suit a file, and must not be that of a client or a service.
-    #[doc(hidden)]
     pub fn with_names(self, names: Vec<String>) -> Result<Self, String> {
         for (at, name) in names.iter().enumerate() {
             let is_plain = name.chars().all(|c| c.is_alphanumeric() || "-_.".contains(c));

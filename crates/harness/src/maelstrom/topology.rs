@@ -6,7 +6,6 @@ use std::str::FromStr;
 
 /// Which nodes are neighbors.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
-#[non_exhaustive]
 pub enum Topology {
     /// Rows and columns of a square.
     #[default]

@@ -138,7 +138,6 @@ impl ProbedDatabase {
     }
 
     /// What the user should know about the URLs.
-    #[doc(hidden)]
     pub fn warnings(&self) -> &[String] {
         &self.warnings
     }

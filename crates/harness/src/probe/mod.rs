@@ -19,7 +19,6 @@ mod session;
 mod sql;
 
 pub use causet_platform::database::DatabaseUrl;
-#[doc(hidden)]
 pub use causet_platform::database::connection;
 use causet_platform::database::{address, transport};
 pub use database::ProbedDatabase;

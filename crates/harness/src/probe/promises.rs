@@ -6,7 +6,6 @@ use std::str::FromStr;
 
 /// The level that clients ask for.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
-#[non_exhaustive]
 pub enum IsolationSetting {
     /// Of SQL.
     ReadUncommitted,

@@ -28,7 +28,6 @@ pub struct Surroundings {
 
 /// Nodes that run the same server.
 #[derive(Clone, Debug)]
-#[doc(hidden)]
 pub struct Role {
     pub name: String,
     pub nodes: Range<usize>,
@@ -37,7 +36,6 @@ pub struct Role {
 
 /// An error that the servers have caused, and not the options or the machine.
 #[derive(Clone, Debug)]
-#[doc(hidden)]
 pub struct ClusterFailure {
     /// The node that has ended or has not come up.
     pub node: Option<usize>,
@@ -93,7 +91,6 @@ pub trait ClusterUnderTest: Sync {
     }
 
     /// What the files of the run declare about an operation.
-    #[doc(hidden)]
     fn declared(&self, operation: &ClientOperation) -> Declared {
         Declared::level_only(operation.level.as_deref())
     }
@@ -104,13 +101,11 @@ pub trait ClusterUnderTest: Sync {
     }
 
     /// All nodes that claim to lead: those of several shards, or an old leader beside the new one.
-    #[doc(hidden)]
     fn leaders(&self) -> Vec<usize> {
         Vec::from_iter(self.leader())
     }
 
     /// What has kept the cluster from naming its leader; asked once, after the final reads.
-    #[doc(hidden)]
     fn leader_trouble(&self) -> Option<LeaderTrouble> {
         None
     }
@@ -132,7 +127,6 @@ pub trait ClusterUnderTest: Sync {
     }
 
     /// The number of messages so far from or to clients, and of all others, if the cluster sees them.
-    #[doc(hidden)]
     fn messages(&self) -> Option<(u64, u64)> {
         None
     }
@@ -167,49 +161,41 @@ pub trait ClusterUnderTest: Sync {
     }
 
     /// The data folder of a node, if Causet serves it.
-    #[doc(hidden)]
     fn disk(&self, _node: usize) -> Option<&Disk> {
         None
     }
 
     /// Kills a node, and damages one of its files. `restart` follows, and the node may refuse to run from then on.
-    #[doc(hidden)]
     fn damage(&self, _node: usize, _kind: DamageKind, _seed: u64) -> Result<(), String> {
         Err(format!("the files of {} can't be damaged", self.name()))
     }
 
     /// Whether a node is down because it refuses its damaged files.
-    #[doc(hidden)]
     fn has_abandoned_node(&self) -> bool {
         false
     }
 
     /// Asks a node to end, and returns when it has. `restart` follows.
-    #[doc(hidden)]
     fn terminate(&self, _node: usize) -> Result<(), String> {
         Err(format!("{} can't be stopped gracefully", self.name()))
     }
 
     /// Empty if all nodes are alike.
-    #[doc(hidden)]
     fn roles(&self) -> Vec<Role> {
         Vec::new()
     }
 
     /// The first error that the servers have caused.
-    #[doc(hidden)]
     fn failure(&self) -> Option<ClusterFailure> {
         None
     }
 
     /// After a failed run: switches to another protocol, if the failure was that the servers need it. Returns whether it has.
-    #[doc(hidden)]
     fn switch_protocol(&mut self) -> bool {
         false
     }
 
     /// What nodes did that is no violation, but that the report should mention.
-    #[doc(hidden)]
     fn node_warnings(&self) -> Vec<String> {
         Vec::new()
     }
@@ -256,7 +242,6 @@ pub trait ClusterUnderTest: Sync {
 }
 
 /// Why faults could not be aimed at a leader.
-#[doc(hidden)]
 pub enum LeaderTrouble {
     /// The run can't pass.
     NeverAnswered(String),
@@ -292,7 +277,6 @@ pub trait ClientConnection {
     fn call(&mut self, call: &mut OperationCall<'_>) -> Result<Value, CallError>;
 
     /// Completes the input with what this session has learned, before the operation begins. After an error it is not called.
-    #[doc(hidden)]
     fn complete_input(&mut self, _operation: &mut ClientOperation, _timeout: Duration) -> Result<(), CallError> {
         Ok(())
     }

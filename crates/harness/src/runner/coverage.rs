@@ -246,17 +246,17 @@ impl<'a> Evidence<'a> {
         let fault = |kind: &str| {
             let effects = self.effects.get(kind).copied();
             let failover_ns = self.failovers.get(kind).map(|time| time.as_nanos() as u64);
-            filled!(FaultCoverage { kind: kind.to_owned(), ok: self.during(kind), effects, failover_ns })
+            FaultCoverage { kind: kind.to_owned(), ok: self.during(kind), effects, failover_ns }
         };
-        filled!(RunCoverage {
+        RunCoverage {
             ok: self.successes(),
-            servers: servers.map(|(name, ok)| filled!(ServerCoverage { name: name.clone(), ok })).collect(),
+            servers: servers.map(|(name, ok)| ServerCoverage { name: name.clone(), ok }).collect(),
             unattributed: self.successes.iter().filter(|(of, _)| of.served_by == ServedBy::Unknown).count() as u64,
             overlapping: self.overlapping(|_| true),
             overlapping_writes: self.overlapping(Recorded::may_have_written),
             faults: self.fault_kinds().map(fault).collect(),
             stalled_ns: self.stalled_ns(),
-        })
+        }
     }
 
     /// The first reason why this proves too little. `contacts`: see [`super::ClusterUnderTest::contact`].

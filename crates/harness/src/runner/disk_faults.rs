@@ -63,14 +63,12 @@ impl Stage<'_> {
         let at_ns = self.clock.now_ns();
         for &node in victims {
             let changes = self.cluster.disk(node).map(Disk::take_changes).unwrap_or_default();
-            lock(&self.disk_changes).extend(changes.into_iter().take(MAX_LISTED_FILES).map(|change| {
-                filled!(DiskChange {
-                    fault: fault.id().to_owned(),
-                    node: self.nodes[node].clone(),
-                    at_ns,
-                    file: change.path.display().to_string(),
-                    description: change.description,
-                })
+            lock(&self.disk_changes).extend(changes.into_iter().take(MAX_LISTED_FILES).map(|change| DiskChange {
+                fault: fault.id().to_owned(),
+                node: self.nodes[node].clone(),
+                at_ns,
+                file: change.path.display().to_string(),
+                description: change.description,
             }));
         }
     }

@@ -22,7 +22,6 @@ pub(super) struct WindowDetails {
 
 /// A fault that real processes can be given without privileges.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
-#[non_exhaustive]
 pub enum Disruption {
     /// SIGKILL, then a restart.
     Crash,
@@ -88,7 +87,6 @@ impl Disruption {
     }
 
     /// The fault of the simulator that a system must tolerate to tolerate this one.
-    #[doc(hidden)]
     pub fn simulated_id(self) -> &'static str {
         crate::outcome::FaultWindow::simulated_kind(self.id())
     }
@@ -108,7 +106,6 @@ impl Disruption {
         Ok(faults)
     }
 
-    #[doc(hidden)]
     pub fn by_id(id: &str) -> Result<Self, String> {
         let known = [&Self::ALL[..], &Self::OPTIONAL, &[Self::Membership]].concat();
         let found = known.iter().copied().find(|fault| fault.id() == id.trim());
@@ -150,7 +147,6 @@ impl Disruption {
     }
 
     /// An error if a cluster of this size is too small for it.
-    #[doc(hidden)]
     pub fn fits(self, nodes: usize) -> Result<(), String> {
         match self {
             Self::Bridge if nodes < 3 => Err("the fault bridge needs at least three nodes".to_owned()),

@@ -19,7 +19,7 @@ pub(super) fn intervals(operations: &[Recorded], elapsed_ns: u64) -> Vec<RunInte
         let count = |outcome: Response| called.clone().filter(|of| of.outcome == outcome).count() as u64;
         let successful = called.clone().filter(|of| matches!(of.outcome, Response::Ok(_)));
         let latencies = sorted(successful.filter_map(|of| Some(of.return_ns? - of.call_ns)));
-        filled!(RunInterval {
+        RunInterval {
             start_ns,
             end_ns: start_ns + step_ns,
             ok: latencies.len() as u64,
@@ -27,7 +27,7 @@ pub(super) fn intervals(operations: &[Recorded], elapsed_ns: u64) -> Vec<RunInte
             unknown: count(Response::Unknown),
             p50_ns: quantile(&latencies, 0.5),
             max_ns: latencies.last().copied(),
-        })
+        }
     };
     (0..INTERVALS).map(|number| interval(number * step_ns)).collect()
 }
@@ -59,13 +59,13 @@ pub(super) fn stable_latencies<'a>(history: impl Iterator<Item = &'a Performed>)
         latencies.extend(lacking.map(|element| call_ns.saturating_sub(known_ns[element])));
     }
     let latencies = sorted(latencies.into_iter().chain(present.iter().map(|_| 0)));
-    Some(filled!(StableLatencies {
+    Some(StableLatencies {
         min_ns: *latencies.first()?,
         p50_ns: quantile(&latencies, 0.5)?,
         p95_ns: quantile(&latencies, 0.95)?,
         p99_ns: quantile(&latencies, 0.99)?,
         max_ns: *latencies.last()?,
-    }))
+    })
 }
 
 #[cfg(test)]

@@ -16,13 +16,11 @@ use std::path::Path;
 /// The name of a run's history in its folder.
 pub const HISTORY_FILE: &str = "history.jsonl";
 pub(super) const TRACES_FILE: &str = "traces.otlp.jsonl";
-#[doc(hidden)]
 pub const MANIFEST_FILE: &str = "faults.json";
 const LOCK_FILE: &str = ".lock";
 
 /// `faults.json`: what was tested, what it should guarantee, and when faults were active.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
-#[non_exhaustive]
 pub struct RunManifest {
     /// The name of the cluster.
     pub system: String,
@@ -59,13 +57,11 @@ pub struct RunManifest {
     pub early_acknowledgment: Option<String>,
     /// How a server has failed after its restart, which violates `recovers`.
     #[serde(default, skip_serializing_if = "Option::is_none")]
-    #[doc(hidden)]
     pub failed_recovery: Option<String>,
 }
 
 impl RunManifest {
     /// Whether the run ended before its final reads. Then the last read of a client may be from a replica that lags.
-    #[doc(hidden)]
     pub fn lacks_final_reads(&self) -> bool {
         let ended_early = |cause: &Unknown| {
             ["the run was stopped", "the run failed", "the run did not reach"]
@@ -89,7 +85,6 @@ impl RunManifest {
         Some(again::content(path)?.and_then(parse))
     }
 
-    #[doc(hidden)]
     pub fn write(&self, folder: &Path) -> io::Result<()> {
         fs::write(folder.join(MANIFEST_FILE), serde_json::to_string_pretty(self)? + "\n")
     }

@@ -47,28 +47,19 @@ pub mod workloads;
 
 pub use causet_platform::child::{ChildProcess, ProcessPipes};
 pub use clock::RunClock;
-#[doc(hidden)]
 pub use cluster::LeaderTrouble;
 pub use cluster::{CallError, ClientConnection, ClusterUnderTest, OperationCall, Surroundings};
-#[doc(hidden)]
 pub use cluster::{ClusterFailure, Role};
 pub use disruption::Disruption;
-#[doc(hidden)]
 pub use files::MANIFEST_FILE;
 pub use files::{HISTORY_FILE, RunManifest};
-#[doc(hidden)]
 pub use inventory::NodesFolder;
 pub(crate) use last_words::{last_words, quote_log};
-#[doc(hidden)]
 pub use out_folder::{NODES_FOLDER, OutFolder};
-#[doc(hidden)]
 pub use partitions::links_across;
-#[doc(hidden)]
 pub use plan::FailoverPlan;
 pub use plan::TrialPlan;
-#[doc(hidden)]
 pub use schedule::{RunSchedule, ScheduledFault, ScheduledOperation};
-#[doc(hidden)]
 pub use server_logs::ServerLogs;
 pub use spans::{LiveEvent, LiveSpan, SpanValue, TraceFile};
 pub use trial::{Conducted, conduct};

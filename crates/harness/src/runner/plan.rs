@@ -10,7 +10,6 @@ use std::time::Duration;
 
 /// How a cluster is tested.
 #[derive(Clone, Debug)]
-#[non_exhaustive]
 pub struct TrialPlan {
     /// The number of clients.
     pub clients: usize,
@@ -27,41 +26,33 @@ pub struct TrialPlan {
     /// The faults to inject.
     pub faults: Vec<Disruption>,
     /// The faults that hit only some roles, with the names of these.
-    #[doc(hidden)]
     pub fault_roles: BTreeMap<Disruption, Vec<String>>,
     /// Whether the sync of a file also makes the changes of names durable, as on ext4.
-    #[doc(hidden)]
     pub fsync_keeps_names: bool,
     /// A shell command that injects a fault, and ends it before it exits.
     pub fault_command: Option<String>,
     /// The mean length of a fault, and of the time between two.
     pub fault_interval: Duration,
     /// How a failover is provoked after the random faults, if at all.
-    #[doc(hidden)]
     pub failover: Option<FailoverPlan>,
     /// Whether surges alternate with `rate`.
-    #[doc(hidden)]
     pub varies_load: bool,
     /// Whether the surges also differ in their use of keys.
-    #[doc(hidden)]
     pub varies_contention: bool,
     /// The seed of operations and faults. The timing of real processes still differs from run to run.
     pub seed: u64,
     /// The folder for the files.
     pub out: PathBuf,
     /// The time to which `rate` refers, if that is no whole number per second.
-    #[doc(hidden)]
     pub rate_period: Duration,
     /// Whether the schedule is Jepsen's: its partitions, and no overtime. Then thin coverage only causes a warning.
-    #[doc(hidden)]
     pub follows_jepsen: bool,
     /// The faults and operations, if they are not drawn at random.
-    pub(super) schedule: Option<Arc<RunSchedule>>,
+    pub schedule: Option<Arc<RunSchedule>>,
 }
 
 /// What a run expects of a cluster that loses the node which takes its writes.
 #[derive(Clone, Copy, Debug)]
-#[doc(hidden)]
 pub struct FailoverPlan {
     /// How long a fault waits for other nodes to take over.
     pub timeout: Duration,
@@ -103,7 +94,6 @@ impl TrialPlan {
 
 impl TrialPlan {
     /// Changes the manifest of the run that has just ended, if its history has decided how it is checked.
-    #[doc(hidden)]
     pub fn amend_manifest(&self, change: impl FnOnce(&mut RunManifest)) -> Result<(), String> {
         let manifest = RunManifest::beside(&self.out.join(HISTORY_FILE));
         let mut manifest = manifest.ok_or_else(|| format!("{}: {MANIFEST_FILE} is gone", self.out.display()))??;
@@ -117,7 +107,6 @@ impl TrialPlan {
     ///
     /// # Errors
     /// An entry that does not fit a cluster of these nodes.
-    #[doc(hidden)]
     pub fn replay(&mut self, schedule: &RunSchedule, nodes: &[String]) -> Result<(), String> {
         schedule.check(nodes, self.fault_command.is_some())?;
         let faults: BTreeSet<_> = schedule.faults.iter().filter_map(|fault| fault.disruption().ok()).collect();

@@ -15,7 +15,6 @@ const MAX_CLIENTS: usize = 1064;
 
 /// Times count from the moment at which the clients begin.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
-#[doc(hidden)]
 pub struct RunSchedule {
     pub faults: Vec<ScheduledFault>,
     pub operations: Vec<ScheduledOperation>,
@@ -25,7 +24,6 @@ pub struct RunSchedule {
 
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(deny_unknown_fields, rename_all = "kebab-case")]
-#[doc(hidden)]
 pub struct ScheduledFault {
     pub kind: String,
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
@@ -45,7 +43,6 @@ pub struct ScheduledFault {
 
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(deny_unknown_fields, rename_all = "kebab-case")]
-#[doc(hidden)]
 pub struct ScheduledOperation {
     pub client: Option<String>,
     pub at_ns: Option<u64>,

@@ -13,7 +13,6 @@ const MAX_LINE_CHARACTERS: usize = 400;
 const MAX_READ_BYTES: u64 = 256 << 10;
 
 #[derive(Clone, Debug, Default)]
-#[doc(hidden)]
 pub struct ServerLogs(Vec<ServerLog>);
 
 #[derive(Clone, Debug)]
@@ -75,7 +74,7 @@ impl ServerLog {
             let at_ns = self.marks[self.marks.partition_point(|mark| mark.length < offset)].at_ns;
             if period_ns.contains(&at_ns) && !line.trim_ascii().is_empty() {
                 let text = String::from_utf8_lossy(line.trim_ascii_end()).chars().take(MAX_LINE_CHARACTERS).collect();
-                lines.push(filled!(LogLine { node: self.node.clone(), at_ns, text }));
+                lines.push(LogLine { node: self.node.clone(), at_ns, text });
             }
         }
         Ok(lines.split_off(lines.len().saturating_sub(MAX_LINES_PER_NODE)))

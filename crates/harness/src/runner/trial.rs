@@ -32,7 +32,6 @@ const MAX_LISTED_ERRORS: usize = 10;
 
 /// What happened in a run.
 #[derive(Clone, Debug)]
-#[non_exhaustive]
 pub struct Conducted {
     /// The operations, in the order of their calls.
     pub performed: Vec<Performed>,
@@ -42,23 +41,15 @@ pub struct Conducted {
     pub failures: Vec<String>,
     /// Why the run proves less than was asked for, even if its history is correct.
     pub gap: Option<String>,
-    /// Whether the run has come to the end of its final reads.
-    pub has_final_reads: bool,
     /// What a pass does not show, although the run has covered enough for one.
-    #[doc(hidden)]
     pub caveats: Vec<String>,
     /// Keeps other runs out of the folder until the files are checked.
-    #[doc(hidden)]
     pub claim: Arc<files::RunClaim>,
     /// How a server has failed after its restart.
-    #[doc(hidden)]
     pub failed_recovery: Option<String>,
-    #[doc(hidden)]
     pub node_warnings: Vec<String>,
-    #[doc(hidden)]
     pub logs: ServerLogs,
     /// Whether the servers have exported spans of their own.
-    #[doc(hidden)]
     pub has_server_spans: bool,
     pub(super) course: Course,
 }
@@ -138,7 +129,7 @@ fn attempt(
     }
     let mut operations = std::mem::take(&mut *lock(&stage.operations));
     operations.order_by_number(|recorded| recorded.performed.call_ns);
-    let mut summary = filled!(LiveRun { coverage, ..stage.summary(&manifest, &operations) });
+    let mut summary = LiveRun { coverage, ..stage.summary(&manifest, &operations) };
     manifest.failed_recovery = stage.take_failed_recovery();
     let logs = std::mem::take(&mut *lock(&stage.logs));
     let node_warnings = cluster.node_warnings();
@@ -164,7 +155,6 @@ fn attempt(
         summary,
         failures,
         gap,
-        has_final_reads,
         caveats,
         claim,
         failed_recovery: manifest.failed_recovery,
@@ -410,7 +400,7 @@ impl<'a> Stage<'a> {
         {
             // Messages that differ only in keys or values are the same error.
             let shape = text.replace(|c: char| c.is_ascii_digit(), "");
-            let first = || filled!(ErrorCount { outcome: outcome.to_owned(), example: text.clone(), count: 0 });
+            let first = || ErrorCount { outcome: outcome.to_owned(), example: text.clone(), count: 0 };
             let error = errors.entry((outcome, shape)).or_insert_with(first);
             error.count += times;
             if error.example != *text && !error.example.ends_with(NUMBERS_VARY) {
@@ -423,7 +413,7 @@ impl<'a> Stage<'a> {
         let (elapsed_ns, calls) = (self.clock.now_ns(), operations.len() as u64);
         let has_set = matches!(&*manifest.workload, "broadcast" | "g-set");
         let history = operations.iter().map(|of| &of.performed);
-        filled!(LiveRun {
+        LiveRun {
             system: manifest.system.clone(),
             workload: manifest.workload.clone(),
             nodes: self.nodes.clone(),
@@ -442,19 +432,18 @@ impl<'a> Stage<'a> {
             messages: self.cluster.messages().map(|(clients, servers)| MessageCounts::new(clients, servers, calls)),
             stable_latencies: has_set.then(|| figures::stable_latencies(history)).flatten(),
             intervals: figures::intervals(operations, elapsed_ns),
-        })
+            ..LiveRun::default()
+        }
     }
 }
 
 impl Conducted {
     /// When the clients began, on the clock of the history.
-    #[doc(hidden)]
     pub fn begin_ns(&self) -> u64 {
         self.course.begin_ns
     }
 
     /// The schedule that this run has had.
-    #[doc(hidden)]
     pub fn schedule(&self) -> RunSchedule {
         let Course { begin_ns, calls, final_reads, details } = &self.course;
         let nodes = &self.summary.nodes;

@@ -67,29 +67,24 @@ pub trait OperationSource: Send {
     fn note_read(&mut self, _read: &ClientOperation, _output: &Value) {}
 
     /// Whether the operation changes nothing.
-    #[doc(hidden)]
     fn is_read(&self, operation: &ClientOperation) -> bool {
         only_reads(operation)
     }
 
     /// Whether it can run at many times the rate. It can't if reads grow with the number of writes.
-    #[doc(hidden)]
     fn bears_surges(&self) -> bool {
         false
     }
 
     /// Changes how the next operations use keys.
-    #[doc(hidden)]
     fn contend(&mut self, _contention: Contention) {}
 
     /// What a connection is asked, if that is not the operation as the history has it.
-    #[doc(hidden)]
     fn request(&self, _client: usize, _operation: &ClientOperation) -> Option<ClientOperation> {
         None
     }
 
     /// The result of a connection as the history has it.
-    #[doc(hidden)]
     fn response(
         &mut self,
         _client: usize,
@@ -100,25 +95,21 @@ pub trait OperationSource: Send {
     }
 
     /// What a client must do next after this operation has succeeded, also in a replay.
-    #[doc(hidden)]
     fn follow_up(&self, _operation: &ClientOperation) -> Option<FollowUp> {
         None
     }
 
     /// Whether only [`Self::follow_up`] may ask for this operation, and no schedule.
-    #[doc(hidden)]
     fn is_follow_up(&self, _operation: &ClientOperation) -> bool {
         false
     }
 
     /// Whether a final read with this output must be repeated for the next part.
-    #[doc(hidden)]
     fn has_more_to_read(&self, _client: usize, _output: &Value) -> bool {
         false
     }
 
     /// Why it has no more operations. Then the run ends with this error, and what `next` has returned is not called.
-    #[doc(hidden)]
     fn failure(&self) -> Option<String> {
         None
     }
@@ -126,7 +117,6 @@ pub trait OperationSource: Send {
 
 /// How operations meet at keys.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-#[doc(hidden)]
 pub enum Contention {
     Usual,
     /// Most operations use the same key.
@@ -136,7 +126,6 @@ pub enum Contention {
 }
 
 /// An operation that follows from another one.
-#[doc(hidden)]
 pub struct FollowUp {
     pub after: Duration,
     pub operation: ClientOperation,
@@ -144,7 +133,6 @@ pub struct FollowUp {
 
 /// A workload that any cluster can be given.
 #[derive(Clone, Copy, Debug)]
-#[non_exhaustive]
 pub struct StandardWorkload {
     /// The id.
     pub id: &'static str,
@@ -211,7 +199,6 @@ impl StandardWorkload {
     }
 
     /// Its operations with the values, the mix and the final reads that Maelstrom has.
-    #[doc(hidden)]
     pub fn source_of_maelstrom(&'static self, key_use: KeyUse) -> Box<dyn OperationSource> {
         Box::new(Generator { follows_maelstrom: true, last_unique: -1, ..Generator::new(self, key_use) })
     }
@@ -222,7 +209,6 @@ impl StandardWorkload {
 }
 
 /// How transactions and logs use keys.
-#[doc(hidden)]
 #[derive(Clone, Copy, Debug)]
 pub struct KeyUse {
     /// The number of keys that are in use at a time.

@@ -42,7 +42,6 @@ struct Running {
 }
 
 /// The servers of an included system, on loopback.
-#[non_exhaustive]
 pub struct ServedCluster {
     /// The options of the system.
     pub options: Vec<(String, String)>,

@@ -8,7 +8,6 @@ const TOLERANCE: i64 = 3_000_000;
 
 /// Which answers for a run are right.
 #[derive(Clone, Copy, Debug, Default, PartialEq)]
-#[non_exhaustive]
 pub struct Marks {
     /// Whether the mechanism is.
     pub mechanism: bool,

@@ -28,7 +28,6 @@ const NEAR: u64 = 300 * MILLISECOND;
 
 /// What is true about the first violation of a run.
 #[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
-#[non_exhaustive]
 pub struct TrueAnswers {
     /// When the first wrong result returned.
     pub onset_ns: u64,
@@ -44,7 +43,6 @@ pub struct TrueAnswers {
 
 /// A fault window, and what it did.
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
-#[non_exhaustive]
 pub struct TrueWindow {
     /// The fault.
     pub window: FaultWindow,
@@ -55,7 +53,6 @@ pub struct TrueWindow {
 }
 
 /// A run that is cut off shortly after its first violation.
-#[non_exhaustive]
 pub struct DiagnosedRun {
     /// The experiment, with fixed times for all calls and faults.
     pub experiment: Experiment,
@@ -126,7 +123,11 @@ impl DiagnosedRun {
         // The last reads need the whole run.
         let until_ns = whole.ending_ns.is_none_or(|ending| time < ending).then_some(time + NEAR);
         let experiment = pinned(experiment, &whole, until_ns.unwrap_or(u64::MAX));
-        let (run, _) = vary(experiment.system, &experiment.config(Recording::Full), &filled!(Variation { until_ns }));
+        let (run, _) = vary(
+            experiment.system,
+            &experiment.config(Recording::Full),
+            &Variation { until_ns, ..Variation::default() },
+        );
         let (onset_ns, history, result, violation) =
             first_violation(&experiment, &run, Some(&result.property), Shrink::Auto)?;
         Some(Self { experiment, run, history, result, violation, onset_ns, until_ns })
@@ -149,12 +150,12 @@ impl DiagnosedRun {
         let (_, tape) = vary(
             experiment.system,
             &experiment.config(Recording::History),
-            &filled!(Variation { until_ns: *until_ns }),
+            &Variation { until_ns: *until_ns, ..Variation::default() },
         );
         let wrong = run.observed.performed.iter().find(|of| of.return_ns == Some(self.onset_ns));
         let replay = |experiment: &Experiment, bug_off: Range<u64>| {
             stop.raised().is_none().then_some(())?;
-            let variation = filled!(Variation { bug_off, until_ns: *until_ns, tape: Some(&tape) });
+            let variation = Variation { bug_off, until_ns: *until_ns, tape: Some(&tape) };
             let (run, _) = vary(experiment.system, &experiment.config(Recording::History), &variation);
             let (time, ..) = first_violation(experiment, &run, Some(&self.result.property), Shrink::Off)?;
             // Another operation that was in progress may have been wrong all along.

@@ -368,7 +368,7 @@ impl CheckOptions {
         self.restore_order(&mut report.results[first_result..]);
 
         let has_other_order = !matches!(&order, KnownOrder::Times(clocks) if clocks.are_exact());
-        let how = filled!(CheckedAs { query: query.clone(), begins_late: source.spans.is_some(), has_other_order });
+        let how = CheckedAs { query: query.clone(), begins_late: source.spans.is_some(), has_other_order };
         let checked = Checked { history, carrier: source.spans, how, first_result };
         let prepared = prepared.and_then(Result::ok).filter(|_| cause.is_none());
         self.explain(session, (&checked, prepared.as_ref()), source, context, report);

@@ -122,7 +122,7 @@ impl Source<'_> {
                     }
                     _ => format!("# the model does not check this {part}; `key` or `operations` can give it a meaning"),
                 }];
-                fields.push(filled!(UnreadField { field, position, settings }));
+                fields.push(UnreadField { field, position, settings, ..UnreadField::default() });
             }
         }
         // These models tell a stored null from an absent key, and many stores do not.
@@ -133,7 +133,7 @@ impl Source<'_> {
         if let Some(index) = all.find(stores_null).filter(|_| !context.reading().ignores("put.input")) {
             let (field, position) = ("put.input".to_owned(), self.position(history, index).unwrap_or_default());
             let settings = NULL_ADVICE.map(str::to_owned).to_vec();
-            fields.push(filled!(UnreadField { field, position, settings }));
+            fields.push(UnreadField { field, position, settings, ..UnreadField::default() });
         }
         let parts = prepared.filter(|_| !is_jepsen).map(Prepared::unconfirmed_parts).unwrap_or_default();
         let parts = parts
@@ -143,7 +143,7 @@ impl Source<'_> {
         for (field, index) in parts.filter(|(field, _)| !context.reading().ignores(field)).take(MAX_PARTS) {
             let (position, settings) =
                 (self.position(history, index).unwrap_or_default(), std::mem::take(&mut settings));
-            fields.push(filled!(UnreadField { field, position, settings }));
+            fields.push(UnreadField { field, position, settings, ..UnreadField::default() });
         }
         fields
     }

@@ -313,7 +313,7 @@ impl Run<'_> {
         let Some(gate) = &mut self.report.gate else { return };
         if last {
             let path = self.plan.baseline_path().display().to_string();
-            gate.warnings.extend(baseline::stale_warnings_with(&path, &stale, &prune));
+            gate.warnings.extend(baseline::stale_warnings(&path, &stale, &prune));
         } else {
             gate.warnings.truncate(warnings);
         }

@@ -89,6 +89,13 @@ pub struct Data {
     pub(crate) run_records: BTreeSet<PathBuf>,
 }
 
+impl From<SpanStore> for Data {
+    /// Spans that come from no input.
+    fn from(spans: SpanStore) -> Self {
+        Self { spans, ..Self::default() }
+    }
+}
+
 impl Data {
     /// A report for a command that contains only the account of the inputs.
     #[doc(hidden)]

@@ -43,7 +43,7 @@ pub(crate) fn leaked_contexts(store: &SpanStore, family: &Family) -> Option<Repa
 }
 
 fn repair(((id, summary), spans): ((&str, &str), usize)) -> Option<Repair> {
-    (spans > 0).then(|| filled!(Repair { id: id.to_owned(), spans: spans as u64, summary: summary.to_owned() }))
+    (spans > 0).then(|| Repair { id: id.to_owned(), spans: spans as u64, summary: summary.to_owned() })
 }
 
 /// The id of a defect, and what it is and what was done.

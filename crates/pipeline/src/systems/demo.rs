@@ -1,15 +1,14 @@
 //! The demonstration that `causet demo` shows: a run of Raft whose history is wrong, and why.
 
-use super::simulate::{explain, simulate};
+use super::simulate::simulate;
 use crate::output::output_file::OutputFolder;
 use crate::output::readers::Readers;
 use crate::plan::Plan;
-use crate::{AnalyzeOptions, CheckOptions, Context, Inputs, OrderQuestion, SimulateOptions, describe, read};
-use crate::{analyze, order};
+use crate::{AnalyzeOptions, CheckOptions, Context, Inputs, OrderQuestion, SimulateOptions, analyze, order, read};
 use causet_checkers::Shrink;
 use causet_gate::config;
 use causet_lab::{self as lab, Experiment, FaultChoice, JudgedBy};
-use causet_report::outcome::{HandlerStep, InputError, LabReport, Report};
+use causet_report::outcome::{HandlerStep, InputError, Report};
 use causet_systems::algorithms;
 use causet_systems::sim::{Recording, SECOND, faults};
 use std::path::{Path, PathBuf};
@@ -103,24 +102,6 @@ fn gate(directory: &Path, context: &Context) -> Result<Report, String> {
         config::parse(&directory.join(config::FILE_NAME), GATE.to_owned()).map_err(|error| error.to_string())?;
     let plan = Plan::new(loaded).map_err(|errors| format!("the gate is invalid: {errors:?}"))?;
     Ok(crate::gate(&plan, &Inputs::default(), context))
-}
-
-/// Finds a seed with which a partition shows a stale read of Raft. Returns it, and the report with the explanation.
-pub fn demonstrate() -> Result<(u64, Report), String> {
-    let experiment = failing_experiment()?;
-    let (run, judgement) = lab::perform(&experiment, Recording::Full, Shrink::Full);
-    let mut report = Report::new("simulate");
-    report.lab = Some(LabReport::Simulation(describe(&experiment, &run, &judgement)));
-    report.results.clone_from(&judgement.results);
-    for result in &mut report.results {
-        result.input = "the cluster".to_owned();
-    }
-    explain(&experiment, &run, &Context::default(), &mut report);
-    if report.why.is_empty() {
-        Err("the violation has no explanation".to_owned())
-    } else {
-        Ok((experiment.seed, report))
-    }
 }
 
 fn failing_experiment() -> Result<Experiment, String> {

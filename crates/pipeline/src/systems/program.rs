@@ -265,7 +265,7 @@ fn size(experiment: &Experiment, run: &Run) -> String {
 fn manifest(experiment: &Experiment, run: &Run, is_complete: bool) -> RunManifest {
     let (about, cluster) = (experiment.system.about(), experiment.cluster());
     let promises = about.promises(&experiment.options);
-    filled!(RunManifest {
+    RunManifest {
         system: about.entry.id.to_owned(),
         workload: experiment.workload.id.to_owned(),
         model: promises.first().map(|promise| promise.model.to_owned()),
@@ -274,7 +274,8 @@ fn manifest(experiment: &Experiment, run: &Run, is_complete: bool) -> RunManifes
         nodes: cluster.servers().map(|node| cluster.name(node).to_string()).collect(),
         faults: lab::files::windows(cluster, run),
         has_final_reads: Some(is_complete),
-    })
+        ..RunManifest::default()
+    }
 }
 
 /// The smallest failing experiment that was found, and whether the time sufficed.

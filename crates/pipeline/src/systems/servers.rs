@@ -19,7 +19,7 @@ pub(super) fn around_violation(report: &Report, run: &LiveRun, logs: &ServerLogs
 
     let start_ns = times.clone().min().unwrap_or(last_fault_ns).saturating_sub(LEAD_NS);
     let end_ns = times.max().unwrap_or(run.elapsed_ns).saturating_add(LAG_NS);
-    Some(filled!(ViolationPeriod { start_ns, end_ns, logs: logs.during(&(start_ns..=end_ns)) }))
+    Some(ViolationPeriod { start_ns, end_ns, logs: logs.during(&(start_ns..=end_ns)) })
 }
 
 /// What a violation after a power loss rests on.

@@ -72,15 +72,15 @@ pub fn shrink_run(
         (repeats, violations) = (repeats + 1, violations + u64::from(is_violated));
     }
     let (before, after) = (size(&run.schedule), size(&best));
-    (best, filled!(ShrunkRun { before, after, runs, is_complete, repeats, violations }), search.error)
+    (best, ShrunkRun { before, after, runs, is_complete, repeats, violations, ..ShrunkRun::default() }, search.error)
 }
 
 fn size(schedule: &RunSchedule) -> ScheduleSize {
-    filled!(ScheduleSize {
+    ScheduleSize {
         faults: schedule.faults.iter().map(|fault| fault.kind.clone()).collect(),
         clients: schedule.clients().len() as u64,
         operations: schedule.operations.len() as u64,
-    })
+    }
 }
 
 impl ViolatedRun<'_> {

@@ -134,7 +134,7 @@ pub(super) fn search_seeds(
 ) -> (lab::SearchResult, Option<lab::AbortedSeed>) {
     let (done, asked) = (AtomicU64::new(0), count(&seeds));
     let progress = || context.at("simulating", Done::Items(done.fetch_add(1, Ordering::Relaxed) + 1, asked));
-    lab::search_with_aborts(of, seeds, context.stop(), progress)
+    lab::search(of, seeds, context.stop(), progress)
 }
 
 /// Reports a range of seeds, of which `experiment` is the first.
@@ -373,7 +373,7 @@ fn write(
         None => Ok(()),
     };
     let writings: [Writing<'_>; RUN_FILES.len()] = [
-        Box::new(|to| files::write_history_of(experiment, run, to)),
+        Box::new(|to| files::write_history(experiment, run, to)),
         Box::new(write_traces),
         Box::new(|to| files::write_truth(experiment, run, judgement, to)),
         Box::new(|to| to.write_all(files::run_file(experiment).as_bytes())),

@@ -16,7 +16,6 @@ use std::time::Duration;
 
 /// What a cluster should guarantee.
 #[derive(Clone)]
-#[non_exhaustive]
 pub enum Guarantee {
     /// The whole history has these properties.
     Properties {
@@ -30,7 +29,6 @@ pub enum Guarantee {
 }
 
 /// A test of real processes.
-#[non_exhaustive]
 pub struct ClusterTest {
     /// The verb in the report.
     pub command: &'static str,

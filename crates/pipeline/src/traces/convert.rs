@@ -13,21 +13,12 @@ use std::borrow::Cow;
 use std::io::{self, BufWriter, Write};
 
 /// Writes data in a format. `open` is called only after it is certain that the format can represent the data. Returns
-/// the number of operations that were omitted because they are malformed, or their span is missing.
+/// the number of operations that were omitted because they are malformed, or their span is missing. `rules` turn further
+/// spans into the operations of a history.
 ///
 /// # Errors
 /// If the format can't represent the data, or writing fails.
 pub fn convert<W: Write + Send>(
-    data: &Data,
-    format: &Format,
-    open: impl FnOnce() -> io::Result<W>,
-    context: &Context,
-) -> Result<usize, String> {
-    convert_with_rules(data, format, &[], open, context)
-}
-
-/// Like [`convert`], with rules that turn further spans into the operations of a history.
-pub fn convert_with_rules<W: Write + Send>(
     data: &Data,
     format: &Format,
     rules: &[extract::Rule],

@@ -121,7 +121,7 @@ impl Context {
         let Some(first) = results.first().filter(|_| self.has_page()) else { return };
         let faults = &files::windows(experiment.cluster(), run);
         let mut bytes = Vec::new();
-        let written = files::write_history_of(experiment, run, &mut bytes);
+        let written = files::write_history(experiment, run, &mut bytes);
         let data = written.map(|()| read_bytes("history.jsonl", &bytes, &Self::default())).unwrap_or_default();
 
         for (_, history) in data.histories {

@@ -10,7 +10,6 @@ use std::collections::BTreeMap;
 
 /// Which traces a list begins with.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, clap::ValueEnum)]
-#[non_exhaustive]
 pub enum TraceOrder {
     /// Those that took longest
     #[default]
@@ -121,13 +120,14 @@ struct Totals {
 impl Totals {
     /// The row of the trace, still without its id and its names.
     fn row(&self) -> MatchingTrace {
-        filled!(MatchingTrace {
+        MatchingTrace {
             start_ns: self.start.unwrap_or(0),
             duration_ns: self.start.map_or(0, |start| self.end.saturating_sub(start)),
             spans: self.spans.into(),
             errors: self.errors.into(),
             matches: self.matches.into(),
-        })
+            ..MatchingTrace::default()
+        }
     }
 }
 

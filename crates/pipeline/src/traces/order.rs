@@ -52,7 +52,7 @@ pub fn order(data: &Data, question: &OrderQuestion, context: &Context) -> Result
             Order::Pair(pair)
         }
         OrderQuestion::ConcurrentWith(span) => {
-            let (found, only_recorded) = comparer.concurrent_and_recorded(find(span)?)?;
+            let (found, only_recorded) = comparer.concurrent(find(span)?)?;
             if only_recorded > 0 {
                 let spans = counted(only_recorded, "span");
                 remarks.push(format!(

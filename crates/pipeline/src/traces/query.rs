@@ -22,7 +22,6 @@ use std::ops::RangeInclusive;
 
 /// Options of a query. The default measures all spans as one group.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
-#[non_exhaustive]
 pub struct QueryOptions {
     /// Conditions as for `--where`, such as `kind == "server" and duration > 1s`. A span must meet all of them.
     pub conditions: Vec<String>,

@@ -16,7 +16,6 @@ const MAX_RACE_SPANS: usize = 300_000;
 
 /// The options of `races`.
 #[derive(Clone, Debug, Default)]
-#[non_exhaustive]
 pub struct RaceOptions {
     /// Whether to also report reads followed by writes that nothing visible protects.
     pub predict: bool,

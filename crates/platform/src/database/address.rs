@@ -1,7 +1,6 @@
 //! The URL of a server. No message quotes it, since it may contain a password.
 
 use super::conninfo::{ENCODE_PASSWORD, decoded};
-#[doc(hidden)]
 pub use crate::net::tls::Trust;
 use causet_report::registry::no_such;
 use std::fmt;
@@ -11,7 +10,6 @@ use url::Url;
 
 /// What a connection does if its first choice, with or without TLS, fails.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
-#[doc(hidden)]
 pub enum Fallback {
     #[default]
     Never,
@@ -23,7 +21,6 @@ pub enum Fallback {
 
 /// The settings that only PostgreSQL has.
 #[derive(Clone, Default)]
-#[doc(hidden)]
 pub struct PostgresSettings {
     pub options: Option<String>,
     pub application_name: Option<String>,
@@ -33,7 +30,6 @@ pub struct PostgresSettings {
 
 /// A value of `target_session_attrs`.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
-#[doc(hidden)]
 pub enum SessionTarget {
     #[default]
     Any,
@@ -56,7 +52,6 @@ pub(super) const SCHEMES: [(&str, Product); 8] = [
 const PARAMETERS: [&str; 5] = ["sslmode", "sslrootcert", "sslcert", "sslkey", "master"];
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-#[doc(hidden)]
 pub enum Product {
     Postgres,
     Mysql,
@@ -67,7 +62,6 @@ pub enum Product {
 causet_report::words!(Product: Postgres = "postgres", Mysql = "mysql", Redis = "redis", Etcd = "etcd");
 
 impl Product {
-    #[doc(hidden)]
     pub fn is_sql(self) -> bool {
         matches!(self, Self::Postgres | Self::Mysql)
     }
@@ -84,7 +78,6 @@ impl Product {
 
 /// The contents of PEM files.
 #[derive(Clone)]
-#[doc(hidden)]
 pub struct Certificates {
     /// The issuers to trust instead of the usual ones.
     pub roots: Option<Vec<u8>>,
@@ -95,7 +88,6 @@ pub struct Certificates {
 
 impl Certificates {
     /// Reads the files of `sslrootcert`, `sslcert` and `sslkey`.
-    #[doc(hidden)]
     pub fn read(
         roots: Option<&str>,
         certificate: Option<&str>,
@@ -117,31 +109,20 @@ impl Certificates {
 /// Where a server is, and how to log in. It is displayed as `HOST:PORT`.
 #[derive(Clone)]
 pub struct DatabaseUrl {
-    #[doc(hidden)]
     pub product: Product,
     /// A name or an IP address; for PostgreSQL also the folder of a Unix-domain socket, and for MySQL its path.
-    #[doc(hidden)]
     pub host: String,
     /// The address to connect to instead of that of `host`.
-    #[doc(hidden)]
     pub address: Option<IpAddr>,
-    #[doc(hidden)]
     pub port: u16,
-    #[doc(hidden)]
     pub user: Option<String>,
-    #[doc(hidden)]
     pub password: Option<String>,
-    #[doc(hidden)]
     pub database: Option<String>,
     /// The name under which a Sentinel knows the primary.
-    #[doc(hidden)]
     pub master: Option<String>,
     /// `None`: no TLS.
-    #[doc(hidden)]
     pub tls: Option<Certificates>,
-    #[doc(hidden)]
     pub connect_timeout: Option<Duration>,
-    #[doc(hidden)]
     pub postgres: PostgresSettings,
 }
 
@@ -207,7 +188,6 @@ impl DatabaseUrl {
     }
 
     /// The path of the server's Unix-domain socket, if it is reached by one.
-    #[doc(hidden)]
     pub fn socket(&self) -> Option<String> {
         (self.address.is_none() && is_socket_folder(&self.host)).then(|| match self.product {
             Product::Mysql => self.host.clone(),
@@ -216,21 +196,18 @@ impl DatabaseUrl {
     }
 
     /// Whether another machine could pose as the server, although the URL does not turn TLS off.
-    #[doc(hidden)]
     pub fn is_unverified(&self) -> bool {
         let is_lax = |tls: &Certificates| tls.trust == Trust::Anyone || self.postgres.fallback != Fallback::Never;
         !is_local(&self.host, self.address) && self.tls.as_ref().is_some_and(is_lax)
     }
 
     /// Another server with the same login.
-    #[doc(hidden)]
     pub fn at(&self, host: &str, port: u16) -> Self {
         let host = if host.is_empty() { &self.host } else { host };
         Self { host: host.to_owned(), port, ..self.clone() }
     }
 
     /// A message of a server or a library, without the password, should it quote that.
-    #[doc(hidden)]
     pub fn scrubbed(&self, message: &str) -> String {
         self.password.as_ref().map_or_else(|| message.to_owned(), |password| message.replace(password, "***"))
     }

@@ -40,7 +40,6 @@ impl fmt::Display for SqlFailure {
 
 impl DatabaseUrl {
     /// `None` for a server that does not speak SQL.
-    #[doc(hidden)]
     pub fn sql_product(&self) -> Option<SqlProduct> {
         match self.product {
             Product::Postgres => Some(SqlProduct::Postgres),
@@ -50,7 +49,6 @@ impl DatabaseUrl {
     }
 
     /// Whether the server is reached through loopback or a Unix-domain socket.
-    #[doc(hidden)]
     pub fn is_local(&self) -> bool {
         is_local(&self.host, self.address)
     }

@@ -7,22 +7,18 @@ use std::time::{Duration, Instant};
 
 /// The time until which a response is awaited.
 #[derive(Clone, Copy, Debug)]
-#[doc(hidden)]
 pub struct Deadline(Instant);
 
 impl Deadline {
-    #[doc(hidden)]
     pub fn after(time: Duration) -> Self {
         Self(Instant::now() + time)
     }
 
-    #[doc(hidden)]
     pub fn has_passed(self) -> bool {
         Instant::now() >= self.0
     }
 
     /// Never zero, which sockets take for no limit.
-    #[doc(hidden)]
     pub fn left(self) -> Duration {
         self.0.saturating_duration_since(Instant::now()).max(Duration::from_millis(1))
     }
@@ -30,7 +26,6 @@ impl Deadline {
 
 impl DatabaseUrl {
     /// The time until which a connection may take: `connect_timeout`, or else the usual time.
-    #[doc(hidden)]
     pub fn deadline(&self, usual: Duration) -> Deadline {
         Deadline::after(self.connect_timeout.unwrap_or(usual))
     }

@@ -228,7 +228,6 @@ pub(super) fn servers(
 impl DatabaseUrl {
     /// The same for any connection string of libpq too, which may have several hosts. `variable` looks up the environment
     /// variables that complete such a string.
-    #[doc(hidden)]
     pub fn parse_all(
         text: &str,
         password: Option<&str>,

@@ -1,7 +1,6 @@
 //! Where a database is, and how to log in to it.
 
 pub mod address;
-#[doc(hidden)]
 pub mod connection;
 mod conninfo;
 pub mod deadline;

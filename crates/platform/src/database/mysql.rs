@@ -4,7 +4,6 @@ use super::address::{Certificates, DatabaseUrl};
 use crate::net::tls::system_roots;
 use mysql_async::{ClientIdentity, Conn, Error, OptsBuilder, SslOpts};
 
-#[doc(hidden)]
 pub async fn log_in(url: &DatabaseUrl) -> Result<Conn, String> {
     let options = OptsBuilder::default()
         .ip_or_hostname(&url.host)
@@ -28,7 +27,6 @@ fn tls_options(certificates: &Certificates) -> SslOpts {
     SslOpts::default().with_disable_built_in_roots(true).with_root_certs(roots).with_client_identity(identity)
 }
 
-#[doc(hidden)]
 pub fn describe(error: &Error) -> String {
     match error {
         Error::Server(error) => format!("{} ({})", error.message, error.code),

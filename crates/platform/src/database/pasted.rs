@@ -29,7 +29,6 @@ enum Meaning {
 
 impl DatabaseUrl {
     /// `None` if the text names neither PostgreSQL nor MySQL. The other arguments are those of [`Self::parse_all`].
-    #[doc(hidden)]
     pub fn parse_pasted(
         text: &str,
         password: Option<&str>,

@@ -12,7 +12,6 @@ use tokio_postgres::{Client, Config, NoTls};
 const SSL_REQUEST: [u32; 2] = [8, 80_877_103];
 
 /// Logs in with or without TLS. As in libpq, `prefer` and `allow` try the other way after any refusal by the server.
-#[doc(hidden)]
 pub async fn negotiate(url: &DatabaseUrl) -> Result<Client, String> {
     let fallback = if url.tls.is_some() { url.postgres.fallback } else { Fallback::Never };
     let mut has_tls = url.tls.is_some() && fallback != Fallback::ToTls;
@@ -68,7 +67,6 @@ async fn log_in(stream: Box<dyn Duplex>, url: &DatabaseUrl, has_tls: bool) -> Re
     Ok(client)
 }
 
-#[doc(hidden)]
 pub fn describe(error: &tokio_postgres::Error) -> String {
     match (error.as_db_error(), error.source()) {
         (Some(error), _) => format!("{} ({})", error.message(), error.code().code()),

@@ -10,18 +10,15 @@ use tokio_rustls::rustls::pki_types::pem::PemObject;
 
 /// The runtime of one connection. It only runs while its session waits, and dropping it closes the connection, so no
 /// client library can send anything later.
-#[doc(hidden)]
 pub struct Driver(Option<tokio::runtime::Runtime>);
 
 impl Driver {
-    #[doc(hidden)]
     pub fn new() -> Result<Self, String> {
         let runtime = tokio::runtime::Builder::new_current_thread().enable_all().build();
         runtime.map(|runtime| Self(Some(runtime))).map_err(|error| error.to_string())
     }
 
     /// `None` if the deadline has passed first.
-    #[doc(hidden)]
     pub fn run<T>(&self, deadline: Deadline, work: impl Future<Output = T>) -> Option<T> {
         self.0.as_ref()?.block_on(async { tokio::time::timeout(deadline.left(), work).await.ok() })
     }
@@ -36,7 +33,6 @@ impl Drop for Driver {
     }
 }
 
-#[doc(hidden)]
 pub async fn connect(url: &DatabaseUrl) -> Result<Box<dyn Duplex>, String> {
     let stream = match (url.socket(), url.address) {
         #[cfg(unix)]
@@ -52,7 +48,6 @@ pub async fn connect(url: &DatabaseUrl) -> Result<Box<dyn Duplex>, String> {
 }
 
 /// Starts TLS if the URL asks for it.
-#[doc(hidden)]
 pub async fn secure(stream: Box<dyn Duplex>, url: &DatabaseUrl) -> Result<Box<dyn Duplex>, String> {
     let Some(certificates) = &url.tls else { return Ok(stream) };
     let connector = Arc::new(configuration(certificates)?).into();
@@ -60,7 +55,6 @@ pub async fn secure(stream: Box<dyn Duplex>, url: &DatabaseUrl) -> Result<Box<dy
 }
 
 /// Also tells whether the files of a URL are usable.
-#[doc(hidden)]
 pub fn configuration(certificates: &Certificates) -> Result<ClientConfig, String> {
     let roots = certificates.roots.as_ref().filter(|_| certificates.trust != tls::Trust::Anyone);
     let roots = roots.map(|pem| tls::chain(pem, "sslrootcert")).transpose()?;

@@ -29,7 +29,6 @@ const MAX_QUOTED_LINES: usize = 30;
 
 /// Why a model gives no further answers.
 #[derive(Clone, Debug)]
-#[doc(hidden)]
 pub enum Failure {
     /// It has a bug. The message continues "the model …"; it is about one of these operations, by their ids.
     Error { message: String, operations: Vec<u32> },
@@ -48,7 +47,6 @@ impl Failure {
 }
 
 /// The limits of a model's process, and where its standard error goes.
-#[doc(hidden)]
 pub struct Supervision {
     pub stop: Stop,
     pub max_bytes: u64,

@@ -14,11 +14,8 @@ mod lookahead;
 mod protocol;
 mod session;
 
-#[doc(hidden)]
 pub use connection::{Failure, Supervision};
-#[doc(hidden)]
 pub use protocol::Needs;
-#[doc(hidden)]
 pub use session::{ModelProcess, ModelSession};
 
 use std::path::{Path, PathBuf};
@@ -35,7 +32,6 @@ const PYTHON_LOADER: &str =
 const COMMAND_NAME: &str = "custom";
 
 /// The command that runs the text of a Python program, with a file of the user's as its argument.
-#[doc(hidden)]
 pub fn python_command(runner: &str, file: &Path) -> Command {
     let python = std::env::var_os("CAUSET_PYTHON").filter(|python| !python.is_empty());
     let mut command = Command::new(python.unwrap_or_else(|| "python3".into()));
@@ -77,18 +73,15 @@ impl ModelProgram {
         Self { source, timeout: Self::TIMEOUT }
     }
 
-    #[doc(hidden)]
     pub fn parent() -> Self {
         Self { source: ProgramSource::Parent, timeout: Self::TIMEOUT }
     }
 
-    #[doc(hidden)]
     pub fn is_parent(&self) -> bool {
         self.source == ProgramSource::Parent
     }
 
     /// Whether what was given as the id of a model is the path of a Python file.
-    #[doc(hidden)]
     pub fn is_python(model: &str) -> bool {
         Path::new(model).extension().is_some_and(|extension| extension.eq_ignore_ascii_case("py"))
     }
@@ -103,13 +96,11 @@ impl ModelProgram {
     }
 
     /// Whether a report or a run calls a program by this name.
-    #[doc(hidden)]
     pub fn is_name(name: &str) -> bool {
         name == COMMAND_NAME || Self::is_python(name)
     }
 
     /// How messages call it.
-    #[doc(hidden)]
     pub fn described(&self) -> String {
         match &self.source {
             ProgramSource::Python(path) => format!("the model {}", path.display()),
@@ -118,7 +109,6 @@ impl ModelProgram {
     }
 
     /// Checks what can be checked without running it.
-    #[doc(hidden)]
     pub fn validate(&self) -> Result<(), String> {
         match &self.source {
             ProgramSource::Python(path) => match std::fs::metadata(path) {

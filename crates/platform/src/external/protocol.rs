@@ -11,7 +11,6 @@ pub(super) const VERSION: u32 = 1;
 /// for the search, which is what keeps many timed-out operations cheap.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Deserialize)]
 #[serde(from = "Vec<Need>")]
-#[doc(hidden)]
 pub struct Needs {
     pub process: bool,
     pub time: bool,
@@ -34,7 +33,6 @@ impl From<Vec<Need>> for Needs {
 }
 
 impl Needs {
-    #[doc(hidden)]
     pub fn and(self, other: Self) -> Self {
         Self {
             process: self.process || other.process,

@@ -30,7 +30,6 @@ const REPEATED_SHARE: usize = 32;
 const MAX_REPEATS_OF_A_STEP: usize = 16;
 
 /// The running process of a model.
-#[doc(hidden)]
 pub struct ModelProcess(Arc<Mutex<Exchange>>);
 
 struct Exchange {
@@ -48,7 +47,6 @@ struct Exchange {
 
 /// A model that knows the operations of one history.
 #[derive(Clone)]
-#[doc(hidden)]
 pub struct ModelSession {
     exchange: Arc<Mutex<Exchange>>,
     operations: Arc<Operations>,
@@ -80,7 +78,6 @@ fn expected(what: &str, request: &str) -> Failure {
 }
 
 impl ModelProcess {
-    #[doc(hidden)]
     pub fn start(program: &ModelProgram, supervision: Supervision) -> Result<Self, Failure> {
         let connection = Connection::open(program, supervision)?;
         let (failure, stop, cache, next_states, steps, lookahead) = Default::default();
@@ -89,7 +86,6 @@ impl ModelProcess {
 
     /// Tells the model the operations of a history; it forgets all earlier ones. It gets what it asks for, and `needs`.
     /// `ids` receives the id of each operation, to which failures refer.
-    #[doc(hidden)]
     pub fn session(
         &self,
         history: &History,
@@ -293,7 +289,6 @@ impl Exchange {
 
 impl ModelSession {
     /// The model for the checkers.
-    #[doc(hidden)]
     pub fn model(&self) -> CustomModel {
         let (model, Operations { ids, partitions, .. }) = (CustomModel::new(self.clone()), &*self.operations);
         match partitions {
@@ -303,13 +298,11 @@ impl ModelSession {
     }
 
     /// Whether the model splits histories in its own way, and not by key.
-    #[doc(hidden)]
     pub fn has_partitions(&self) -> bool {
         self.operations.partitions.is_some()
     }
 
     /// An operation with an unknown outcome, if the model was asked about some and allowed none of them.
-    #[doc(hidden)]
     pub fn refused_unknown(&self, history: &History) -> Option<u32> {
         let unknown = (0..).zip(history.operations()).filter(|(_, operation)| operation.status == Status::Info);
         let unknown: HashMap<u32, u32> =
@@ -321,7 +314,6 @@ impl ModelSession {
     }
 
     /// Whether the model has said that it read a field of the records, a part of it, or a map that has it.
-    #[doc(hidden)]
     pub fn has_read(&self, path: &str) -> bool {
         let leads_to = |outer: &str, inner: &str| {
             outer.is_empty() || inner.strip_prefix(outer).is_some_and(|rest| rest.is_empty() || rest.starts_with('.'))
@@ -332,19 +324,16 @@ impl ModelSession {
     }
 
     /// The flag for searches with this model: a limit raises it, and so does a failure.
-    #[doc(hidden)]
     pub fn stop(&self) -> Stop {
         lock(&self.exchange).stop.clone()
     }
 
     /// Whether the model has not failed, and gives the same answers when it is asked again.
-    #[doc(hidden)]
     pub fn confirm(&self) -> bool {
         lock(&self.exchange).attempt(Exchange::repeat_steps).is_some()
     }
 
     /// Why the results of all searches with this model are void, if they are.
-    #[doc(hidden)]
     pub fn failure(&self) -> Option<Failure> {
         lock(&self.exchange).failure.clone()
     }

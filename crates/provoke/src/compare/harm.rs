@@ -198,11 +198,12 @@ impl Difference {
         let cells: Vec<String> =
             cells.map(|(column, value)| format!("{} = {}", column.name, shown(column, value.as_deref()))).collect();
 
-        let mut reported = filled!(RowDifference {
+        let mut reported = RowDifference {
             table: table.name.clone(),
             column: self.kind.column().map(|column| catalog.column(column).name.clone()),
             row: (shows_values && !cells.is_empty()).then(|| cells.join(", ")),
-        });
+            ..RowDifference::default()
+        };
         match self.kind {
             DifferenceKind::Value(id) => {
                 reported.concurrent = show(catalog.column(id), &self.row.values[id.position]);

@@ -230,12 +230,10 @@ fn with_lines(mut tried: TriedPair, pair: &ForkedPair<'_>, trial: &Trial, race: 
     let Window { read, write, .. } = window;
     let view = pair.participant(held).real.view.as_ref();
     let check = Check::of(&window, view);
-    let line = |site: Option<&Site>, action| {
-        filled!(ProvokedLine {
-            path: site.map(|site| site.path.clone()),
-            line: site.map_or(0, |site| site.line),
-            action
-        })
+    let line = |site: Option<&Site>, action| ProvokedLine {
+        path: site.map(|site| site.path.clone()),
+        line: site.map_or(0, |site| site.line),
+        action,
     };
     let last_action = if raised.is_some() { "raises an exception".to_owned() } else { write.action() };
     reported.lines = vec![line(check.read.or(view), read.action()), line(raised.or(check.write).or(view), last_action)];

@@ -22,7 +22,6 @@ pub(crate) fn text(out: &mut String, why: &Why, run: Option<&LiveRun>, look: &Lo
         WhyBasis::Spans => "spans and links",
         WhyBasis::Messages => "the journal of messages",
         WhyBasis::ExactEvents => "exact events",
-        other => other.id(),
     };
     let node = match (&why.node, &why.answered_by) {
         (Some(culprit), _) => format!("node: {culprit}"),

@@ -167,7 +167,6 @@ impl Violation {
 
 /// What went wrong in a violation.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, JsonSchema)]
-#[non_exhaustive]
 pub struct Conclusion {
     /// The id of the anomaly, such as `stale-read` or `G1c`; `no-valid-order` if no name fits.
     pub anomaly: String,

@@ -153,7 +153,7 @@ impl Report {
     }
 
     fn of_expectations(&self) -> Option<Coverage> {
-        // The other kinds have the coverage of their judges, except in a report of the released form.
+        // The other kinds have the coverage of their judges, except in the stored reports of earlier releases.
         let has_other_judges = !self.gate.as_ref()?.coverage.is_empty();
         let is_own = |each: &&Expectation| each.kind == ExpectationKind::Configured || !has_other_judges;
         let all: Vec<&Expectation> = self.expectations().iter().filter(is_own).collect();
@@ -181,7 +181,7 @@ impl Report {
             return None;
         }
         let judge = if self.fail_on.is_some() { Judge::Findings } else { Judge::Traces };
-        // Nobody has counted in a report of the released form, or if a limit stopped the detectors. Its traces were only read,
+        // Nobody has counted in an earlier release's report, or if a limit stopped the detectors. Its traces were only read,
         // and its cause and gaps say what withholds the pass.
         let counted_by_judge = self.analysis.coverage_of(judge).cloned();
         let mut coverage = counted_by_judge
@@ -198,7 +198,7 @@ impl Report {
 
     fn of_changes(&self) -> Option<Coverage> {
         self.fail_on?;
-        // As with findings, the released form only says what was read.
+        // As with findings, an earlier release's report only says what was read.
         let read = self.diff.as_ref().map(|diff| all_decided(Judge::Traces, diff.base.traces + diff.head.traces));
         // A route that became slower may hide among the new operations, under other ids.
         let compared = self.analysis.coverage_of(Judge::Changes).cloned();

@@ -7,7 +7,6 @@ use std::collections::BTreeMap;
 
 /// A run of `causet run`, `causet maelstrom` or `causet probe`.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
-#[non_exhaustive]
 pub struct LiveRun {
     /// What was tested.
     pub system: String,
@@ -68,7 +67,6 @@ pub struct LiveRun {
 
 /// What a fault has done to a file of a node.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
-#[non_exhaustive]
 pub struct DiskChange {
     /// The fault's id, such as `power-loss`.
     pub fault: String,
@@ -84,7 +82,6 @@ pub struct DiskChange {
 
 /// The time around a counterexample.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
-#[non_exhaustive]
 pub struct ViolationPeriod {
     /// Its start, since that of the run.
     pub start_ns: u64,
@@ -96,7 +93,6 @@ pub struct ViolationPeriod {
 
 /// A line of a server's output.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
-#[non_exhaustive]
 pub struct LogLine {
     /// The node.
     pub node: String,
@@ -108,7 +104,6 @@ pub struct LogLine {
 
 /// The smallest schedule with which a violation came back.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
-#[non_exhaustive]
 pub struct ShrunkRun {
     /// The file for `causet run --replay`.
     pub file: String,
@@ -128,7 +123,6 @@ pub struct ShrunkRun {
 
 /// What a schedule consists of, without its final reads.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
-#[non_exhaustive]
 pub struct ScheduleSize {
     /// The kind of each fault.
     pub faults: Vec<String>,
@@ -140,7 +134,6 @@ pub struct ScheduleSize {
 
 /// The messages that were sent in a run, also those that a fault dropped.
 #[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize, JsonSchema)]
-#[non_exhaustive]
 pub struct MessageCounts {
     /// Number of messages from or to a client.
     pub clients: u64,
@@ -162,7 +155,6 @@ impl MessageCounts {
 
 /// The times from the acknowledgment of an element to the call of the last read that lacked it, at any node.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
-#[non_exhaustive]
 pub struct StableLatencies {
     /// The shortest.
     pub min_ns: u64,
@@ -178,7 +170,6 @@ pub struct StableLatencies {
 
 /// The operations that were called in a part of a run.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
-#[non_exhaustive]
 pub struct RunInterval {
     /// Its start, since that of the run.
     pub start_ns: u64,
@@ -198,7 +189,6 @@ pub struct RunInterval {
 
 /// What a run has tested. All numbers are of operations that returned an output, without the final reads.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
-#[non_exhaustive]
 pub struct RunCoverage {
     /// Number of these operations.
     pub ok: u64,
@@ -219,7 +209,6 @@ pub struct RunCoverage {
 
 /// What was tested at one server.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
-#[non_exhaustive]
 pub struct ServerCoverage {
     /// The server.
     pub name: String,
@@ -229,7 +218,6 @@ pub struct ServerCoverage {
 
 /// What was tested under one kind of fault.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
-#[non_exhaustive]
 pub struct FaultCoverage {
     /// The fault's id, such as `partition`.
     pub kind: String,
@@ -245,7 +233,6 @@ pub struct FaultCoverage {
 
 /// Errors of clients that differ only in their numbers.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
-#[non_exhaustive]
 pub struct ErrorCount {
     /// `failed`, `unknown` or `no connection`.
     pub outcome: String,

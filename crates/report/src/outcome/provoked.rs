@@ -6,7 +6,6 @@ use serde::{Deserialize, Serialize};
 
 /// Two requests, and whether their concurrent result is that of a serial order.
 #[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize, JsonSchema)]
-#[non_exhaustive]
 pub struct ProvokedPair {
     /// The method, the path and the operation of each request, in the order of the recording.
     pub requests: [String; 2],
@@ -41,7 +40,6 @@ pub struct ProvokedPair {
 /// The verdict on a pair.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize, JsonSchema)]
 #[serde(rename_all = "kebab-case")]
-#[non_exhaustive]
 pub enum PairOutcome {
     /// The rows are those of no serial order.
     WrongData,
@@ -74,7 +72,6 @@ impl PairOutcome {
 
 /// A schedule that matches no serial order.
 #[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize, JsonSchema)]
-#[non_exhaustive]
 pub struct ProvokedRace {
     /// The request that was sent first, and held.
     pub held: ProvokedRequest,
@@ -111,7 +108,6 @@ pub struct ProvokedRace {
 
 /// A line of the application in a race.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
-#[non_exhaustive]
 pub struct ProvokedLine {
     /// The file, from the working folder; null if a library handles the whole request.
     pub path: Option<String>,
@@ -123,7 +119,6 @@ pub struct ProvokedLine {
 
 /// One request in a schedule.
 #[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize, JsonSchema)]
-#[non_exhaustive]
 pub struct ProvokedRequest {
     /// The method and the path.
     pub request: String,
@@ -139,7 +134,6 @@ pub struct ProvokedRequest {
 
 /// One way in which the rows after a race differ from those after a serial order.
 #[derive(Clone, Debug, Default, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize, JsonSchema)]
-#[non_exhaustive]
 pub struct RowDifference {
     /// What differs.
     pub kind: RowDifferenceKind,
@@ -161,7 +155,6 @@ pub struct RowDifference {
 /// The kinds of [`RowDifference`].
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize, JsonSchema)]
 #[serde(rename_all = "kebab-case")]
-#[non_exhaustive]
 pub enum RowDifferenceKind {
     /// A row has another value.
     #[default]
@@ -178,7 +171,6 @@ pub enum RowDifferenceKind {
 
 /// How much a search for pairs has done, and where its time went.
 #[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize, JsonSchema)]
-#[non_exhaustive]
 pub struct PairCoverage {
     /// The requests that passed through the proxy.
     pub recorded_requests: u64,

@@ -7,7 +7,6 @@ use serde_json::{Map, Value};
 /// The spans that have the same value in each field of a query. Percentiles are the nearest rank among the spans with a known
 /// duration, and null if there is none.
 #[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize, JsonSchema)]
-#[non_exhaustive]
 pub struct QueryRow {
     /// The value of each field and of each of the report's `measures` by its name; null for an attribute that the spans do not have.
     #[serde(flatten)]
@@ -38,7 +37,6 @@ impl QueryRow {
 
 /// A trace with a span that a query matches.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
-#[non_exhaustive]
 pub struct MatchingTrace {
     /// The trace id: 32 hexadecimal digits.
     pub trace_id: String,
@@ -76,7 +74,6 @@ impl MatchingTrace {
 
 /// The value of an attribute that is much more frequent in the selected traces than in the others.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
-#[non_exhaustive]
 pub struct SelectionValue {
     /// The service whose spans have the attribute; null for the root span.
     pub service: Option<String>,

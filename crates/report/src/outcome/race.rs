@@ -10,7 +10,6 @@ const MAX_NAMED: usize = 3;
 
 /// All occurrences of one kind of race on one object.
 #[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize, JsonSchema)]
-#[non_exhaustive]
 pub struct Race {
     /// The shape of the cycle.
     pub kind: RaceKind,
@@ -44,7 +43,6 @@ pub struct Race {
 /// The shapes of races.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize, JsonSchema)]
 #[serde(rename_all = "kebab-case")]
-#[non_exhaustive]
 pub enum RaceKind {
     /// A request overwrote a change that it had not seen.
     #[default]
@@ -160,7 +158,6 @@ impl RaceKind {
 /// How much of a race is recorded, the most first.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize, JsonSchema)]
 #[serde(rename_all = "kebab-case")]
-#[non_exhaustive]
 pub enum Certainty {
     /// Recorded facts alone show it.
     Observed,
@@ -176,7 +173,6 @@ words!(Certainty: Observed = "observed", Possible = "possible", Predicted = "pre
 /// Something that a possible race needs, and that is not recorded.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 #[serde(rename_all = "kebab-case")]
-#[non_exhaustive]
 pub enum MissingFact {
     /// Whether and when a write was committed.
     Commit,
@@ -250,7 +246,6 @@ impl MissingFact {
 
 /// One occurrence of a race.
 #[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize, JsonSchema)]
-#[non_exhaustive]
 pub struct RaceExample {
     /// In the order of their starts. Texts call them A, B and so on.
     pub requests: Vec<RaceRequest>,
@@ -268,7 +263,6 @@ impl RaceExample {
 
 /// A request in a race.
 #[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize, JsonSchema)]
-#[non_exhaustive]
 pub struct RaceRequest {
     /// Its span; the operation is its route.
     #[serde(flatten)]
@@ -279,7 +273,6 @@ pub struct RaceRequest {
 
 /// A statement, a commit, a call or a message of a request.
 #[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize, JsonSchema)]
-#[non_exhaustive]
 pub struct RaceStep {
     /// A word such as `SELECT`, `COMMIT` or `send`.
     pub verb: String,
@@ -299,7 +292,6 @@ pub struct RaceStep {
 
 /// What a search for races has examined, and what it could not.
 #[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize, JsonSchema)]
-#[non_exhaustive]
 pub struct RaceCoverage {
     /// Requests that touched a table, a key or a queue.
     pub requests: u64,
@@ -332,7 +324,6 @@ pub struct RaceCoverage {
 
 /// A statement that could not be parsed.
 #[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize, JsonSchema)]
-#[non_exhaustive]
 pub struct UnexaminedStatement {
     /// Its text without values.
     pub statement: String,

@@ -6,7 +6,6 @@ use serde::{Deserialize, Serialize};
 
 /// A defect of the traces that was repaired before they were analyzed.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
-#[non_exhaustive]
 pub struct Repair {
     /// Id of the defect, such as `shared-span-id`.
     pub id: String,
@@ -18,7 +17,6 @@ pub struct Repair {
 
 /// An event of a span.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
-#[non_exhaustive]
 pub struct TimedEvent {
     /// The name.
     pub name: String,
@@ -31,7 +29,6 @@ pub struct TimedEvent {
 
 /// Something that a reader of the verdicts on an input should know. It does not affect the exit code.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
-#[non_exhaustive]
 pub struct Remark {
     /// The input, as in the results; for a query, the option or the columns.
     pub input: String,
@@ -107,7 +104,6 @@ impl Remark {
 /// The kinds of [`Remark`].
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 #[serde(rename_all = "snake_case")]
-#[non_exhaustive]
 pub enum RemarkKind {
     /// Something that the user did not state, such as the workload of a run.
     Assumption,

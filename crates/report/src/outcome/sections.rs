@@ -1,8 +1,8 @@
 //! Lists the problems in all sections of a report, and decides which of them fail the run. The verdict, baselines, suppressions and
 //! report formats use this list.
 //!
-//! Races and changed tests that count also have an entry in `gate.expectations`. The plain released report has only that entry, and
-//! programs may remove it, so it decides whether they count. Here each entry is joined with its details, so that nothing is listed twice.
+//! Races and changed tests that count also have an entry in `gate.expectations`. That entry decides whether they count.
+//! Here each entry is joined with its details, so that nothing is listed twice.
 
 use super::{
     Answer, CallChange, CheckResult, Expectation, ExpectationKind, Finding, LabReport, PairOutcome, Problem,

@@ -6,7 +6,6 @@ use serde::{Deserialize, Serialize};
 
 /// One cause, with all tests that show it.
 #[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize, JsonSchema)]
-#[non_exhaustive]
 pub struct TestChange {
     /// What has changed.
     pub kind: TestChangeKind,
@@ -28,7 +27,6 @@ pub struct TestChange {
 /// What has changed in the request of a test, the worst first.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize, JsonSchema)]
 #[serde(rename_all = "kebab-case")]
-#[non_exhaustive]
 pub enum TestChangeKind {
     /// A statement has lost a condition.
     LostCondition,

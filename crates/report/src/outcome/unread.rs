@@ -9,7 +9,6 @@ const MAX_NAMED: usize = 12;
 
 /// A field of a history that is neither read by the model, nor part of the format, nor ignored.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
-#[non_exhaustive]
 pub struct UnreadField {
     /// The input, as in the results.
     pub input: String,
@@ -30,7 +29,6 @@ pub struct UnreadField {
 /// The kinds of [`UnreadField`].
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 #[serde(rename_all = "snake_case")]
-#[non_exhaustive]
 pub enum UnreadKind {
     /// Nothing is known.
     #[default]

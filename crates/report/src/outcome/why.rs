@@ -8,7 +8,6 @@ use serde::{Deserialize, Serialize};
 
 /// The explanation of one counterexample, or of a violated invariant.
 #[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize, JsonSchema)]
-#[non_exhaustive]
 pub struct Why {
     /// The input, as in the result.
     pub input: String,
@@ -62,7 +61,6 @@ pub struct Why {
 
 /// The step of a server at which a run went wrong. The defect may be in an earlier step that misled this server.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
-#[non_exhaustive]
 pub struct Misstep {
     /// The invariant that it violated; null if the step is inferred from traces.
     pub invariant: Option<String>,
@@ -74,7 +72,6 @@ pub struct Misstep {
 
 /// What a server did while it handled one input.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
-#[non_exhaustive]
 pub struct HandlerStep {
     /// The server.
     pub node: String,
@@ -92,7 +89,6 @@ pub struct HandlerStep {
 
 /// A node that had the value which an explanation follows.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
-#[non_exhaustive]
 pub struct ValueHolder {
     /// The name.
     pub node: String,
@@ -110,7 +106,6 @@ impl Why {
 /// The kinds of mistake that lead to a violation.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize, JsonSchema)]
 #[serde(rename_all = "kebab-case")]
-#[non_exhaustive]
 pub enum Mechanism {
     /// A node answered from its own copy without making sure that it was current.
     UnconfirmedRead,
@@ -149,7 +144,6 @@ words! { Mechanism:
 /// The records that an explanation rests on, the poorest first.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize, JsonSchema)]
 #[serde(rename_all = "kebab-case")]
-#[non_exhaustive]
 pub enum WhyBasis {
     /// Only the history: operations, the nodes that clients talked to, and recorded faults.
     #[default]
@@ -166,7 +160,6 @@ words!(WhyBasis: History = "history", Spans = "spans", Messages = "messages", Ex
 
 /// One step of an explanation.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
-#[non_exhaustive]
 pub struct WhyStep {
     /// What happened, in plain words.
     pub text: String,
@@ -184,7 +177,6 @@ pub struct WhyStep {
 
 /// A part of a run, for a space-time diagram.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
-#[non_exhaustive]
 pub struct RunExcerpt {
     /// The nodes: servers, then clients.
     pub nodes: Vec<ExcerptNode>,
@@ -208,7 +200,6 @@ impl RunExcerpt {
 
 /// A node in an excerpt.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
-#[non_exhaustive]
 pub struct ExcerptNode {
     /// The name.
     pub name: String,
@@ -218,7 +209,6 @@ pub struct ExcerptNode {
 
 /// An event in an excerpt.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
-#[non_exhaustive]
 pub struct ExcerptEvent {
     /// Index of its node.
     pub node: u32,
@@ -237,7 +227,6 @@ pub struct ExcerptEvent {
 
 /// A message in an excerpt.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
-#[non_exhaustive]
 pub struct ExcerptMessage {
     /// Index of the event that sent it.
     pub from: u32,

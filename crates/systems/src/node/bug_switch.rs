@@ -1,6 +1,6 @@
 //! Tells whether a step ran the code of the known bug, and can switch the bug off for one step.
 //!
-//! A node asks its own copy of [`Setup`](super::Setup), which can't get another field, so the switch belongs to the
+//! A node asks its own copy of [`Setup`](super::Setup), which the host can't reach, so the switch belongs to the
 //! thread. It is only set while the host runs a step.
 
 use std::cell::Cell;

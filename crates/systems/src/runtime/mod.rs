@@ -65,7 +65,6 @@ use tokio::sync::{Semaphore, mpsc};
 
 /// What a server has to say while it runs.
 #[derive(Clone, Debug, PartialEq, Eq)]
-#[non_exhaustive]
 pub enum ServerNews {
     /// It has read its disk and accepts connections at these addresses.
     Ready {

@@ -44,7 +44,6 @@ const SHORTEST_SECRET: usize = 16;
 
 /// Where spans go.
 #[derive(Clone, Debug, PartialEq, Eq)]
-#[non_exhaustive]
 pub enum SpanTarget {
     /// They are appended to a file, as lines of OTLP JSON.
     File(PathBuf),
@@ -59,7 +58,6 @@ pub enum SpanTarget {
 
 /// The settings of a server.
 #[derive(Clone)]
-#[non_exhaustive]
 pub struct ServeOptions {
     /// This server's position in `cluster`.
     pub index: usize,

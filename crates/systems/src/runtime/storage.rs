@@ -6,7 +6,6 @@ use crate::node::{Mutant, SystemInfo};
 /// Where `raft` and `cache` keep their keys and values.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, strum::Display, strum::EnumString)]
 #[strum(serialize_all = "lowercase")]
-#[non_exhaustive]
 pub enum Storage {
     /// In memory, and in the snapshot that begins the log.
     #[default]

@@ -12,7 +12,6 @@ const NEAR: u64 = 2 * super::MILLISECOND;
 
 /// How a run differs from what its configuration says.
 #[derive(Clone, Debug, Default)]
-#[non_exhaustive]
 pub struct Variation<'a> {
     /// The known bug is off in the steps whose first event is in this range.
     pub bug_off: Range<u64>,

@@ -17,7 +17,6 @@ pub struct ServiceGraph {
 
 /// The calls from one service to another.
 #[derive(Clone, Debug, Default)]
-#[non_exhaustive]
 pub struct ServiceCalls {
     /// The number of calls.
     pub calls: u64,

@@ -292,17 +292,11 @@ impl<'a> Comparer<'a> {
     }
 
     /// How all other spans are related to one, or to an event of it. O(n log n), and O(edges) for each missing span
-    /// before it.
+    /// before it. Also returns the number of spans that only recorded vector clocks order.
     ///
     /// # Errors
     /// A message if the event does not exist.
-    pub fn concurrent(&self, with: (usize, At)) -> Result<Concurrent, String> {
-        self.concurrent_and_recorded(with).map(|(found, _)| found)
-    }
-
-    /// The answer of [`Self::concurrent`], and the number of spans that only recorded vector clocks order.
-    #[doc(hidden)]
-    pub fn concurrent_and_recorded(&self, with: (usize, At)) -> Result<(Concurrent, u64), String> {
+    pub fn concurrent(&self, with: (usize, At)) -> Result<(Concurrent, u64), String> {
         let x = self.extent(with)?;
         let around = self.around(x);
         let exact = matches!(self.order, Order::Exact(_));

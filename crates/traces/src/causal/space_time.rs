@@ -199,25 +199,21 @@ fn excerpt(events: &[TraceEvent<'_>], total: usize) -> RunExcerpt {
     for (event, position) in events.iter().zip(0..) {
         let node = excerpt.nodes.iter().position(|node| node.name == event.node).unwrap_or(excerpt.nodes.len());
         if node == excerpt.nodes.len() {
-            excerpt.nodes.push(filled!(ExcerptNode { name: event.node.clone() }));
+            excerpt.nodes.push(ExcerptNode { name: event.node.clone(), ..ExcerptNode::default() });
         }
-        excerpt.events.push(filled!(ExcerptEvent {
+        excerpt.events.push(ExcerptEvent {
             node: node as u32,
             time_ns: i64::try_from(event.time).unwrap_or(i64::MAX),
             label: event.label.clone(),
             span_id: Some(format!("{:016x}", event.span.id())),
             trace_id: Some(format!("{:032x}", event.span.trace_id())),
-        }));
+            ..ExcerptEvent::default()
+        });
 
         for (sender, from) in events.iter().zip(0..) {
             if sender.node != event.node && event.senders.contains(&sender.number) {
                 let label = event.message.to_owned();
-                excerpt.messages.push(filled!(ExcerptMessage {
-                    from,
-                    to: Some(position),
-                    to_node: node as u32,
-                    label
-                }));
+                excerpt.messages.push(ExcerptMessage { from, to: Some(position), to_node: node as u32, label });
             }
         }
     }

@@ -321,7 +321,7 @@ fn what_is_left_of_a_trace_never_denies_an_order() {
         let rest = store(&kept.iter().map(|&at| lines[at].clone()).collect::<Vec<_>>().join("\n"));
         let comparer = Comparer::new(&rest);
         for (a, &whole_a) in kept.iter().enumerate() {
-            let list = comparer.concurrent((a, At::Whole)).unwrap();
+            let (list, _) = comparer.concurrent((a, At::Whole)).unwrap();
             for (b, &whole_b) in kept.iter().enumerate() {
                 let context = || format!("{lines:?} {kept:?} {a} {b}");
                 let truth = by_definition(&graph, whole_a, whole_b);

@@ -61,17 +61,8 @@ impl Column<'_> {
     }
 }
 
-/// Writes a table in pieces, one Parquet row group each.
-pub fn write_parquet(
-    pieces: impl Iterator<Item = ColumnTable<'static>>,
-    to: &mut (dyn Write + Send),
-) -> io::Result<()> {
-    write_parquet_with(pieces, &[], to)
-}
-
-/// Like [`write_parquet`], with keys and values in the footer.
-#[doc(hidden)]
-pub fn write_parquet_with<'a>(
+/// Writes a table in pieces, one Parquet row group each, with keys and values in the footer.
+pub fn write_parquet<'a>(
     pieces: impl Iterator<Item = ColumnTable<'a>>,
     metadata: &[(String, String)],
     to: &mut (dyn Write + Send),
@@ -254,16 +245,6 @@ static DECODING: AtomicUsize = AtomicUsize::new(0);
 /// reported as damage.
 pub fn is_caught(place: &str) -> bool {
     place.contains("polars") && DECODING.load(Ordering::Relaxed) > 0
-}
-
-/// Limits the threads of data frames, whose pool reads its size only from the environment. Parquet uses rayon's global pool.
-///
-/// # Safety
-/// No other thread may read the environment at the same time.
-#[expect(unsafe_code, reason = "setting an environment variable is unsafe")]
-pub unsafe fn limit_threads(threads: u16) {
-    // SAFETY: the caller promises it.
-    unsafe { std::env::set_var("POLARS_MAX_THREADS", threads.to_string()) }
 }
 
 /// Turns the errors and the panics of the decoder into messages.
@@ -499,7 +480,7 @@ mod tests {
             ]
         };
         let mut bytes = Vec::new();
-        write_parquet([piece(1), piece(2)].into_iter(), &mut bytes).unwrap();
+        write_parquet([piece(1), piece(2)].into_iter(), &[], &mut bytes).unwrap();
         let mut pieces = [piece(1), piece(2)].into_iter();
         read_parquet(&bytes, &piece(0), 2, |_, table| assert_eq!(Some(table.unwrap()), pieces.next())).unwrap();
         assert_eq!(pieces.next(), None);
@@ -516,7 +497,7 @@ mod tests {
                 numbers.iter().map(|n| (n % 4 >= nulls_of_four).then(|| Cow::from(n.to_string()))).collect();
             let table = vec![("number", Column::U64(numbers.clone())), ("text", Column::Text(texts.clone()))];
             let mut bytes = Vec::new();
-            write_parquet([table.clone()].into_iter(), &mut bytes).unwrap();
+            write_parquet([table.clone()].into_iter(), &[], &mut bytes).unwrap();
 
             let columns = PagedColumn::all(&bytes, &table, numbers.len()).unwrap();
             assert_eq!(columns[0].numbers(u64::from_le_bytes), Some(numbers), "seed {seed}");
@@ -538,7 +519,7 @@ mod tests {
         let piece = || vec![("text", Column::Text(vec![None, Some("a".into()), None]))];
         for (header, count) in [(DATA_OF_THREE, NEGATIVE), (DATA_OF_THREE, FOUR), (DICTIONARY_OF_ONE, LARGEST)] {
             let mut bytes = Vec::new();
-            write_parquet([piece()].into_iter(), &mut bytes).unwrap();
+            write_parquet([piece()].into_iter(), &[], &mut bytes).unwrap();
             let at = bytes.windows(3).position(|bytes| bytes == header).unwrap() + 2;
             bytes.splice(at..=at, count.iter().copied());
 
@@ -552,7 +533,7 @@ mod tests {
     fn pieces_need_not_end_where_row_groups_do() {
         let piece = |numbers: Range<u64>| vec![("number", Column::U64(numbers.collect()))];
         let mut bytes = Vec::new();
-        write_parquet([0..3, 3..3, 3..4, 4..11].map(piece).into_iter(), &mut bytes).unwrap();
+        write_parquet([0..3, 3..3, 3..4, 4..11].map(piece).into_iter(), &[], &mut bytes).unwrap();
 
         for size in 1..=12 {
             let mut expected = (0..11).step_by(size).map(|start| piece(start..11.min(start + size as u64)));

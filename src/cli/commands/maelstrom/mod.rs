@@ -239,7 +239,7 @@ impl Arguments {
     }
 
     fn program(&self) -> Result<NodeProgram, String> {
-        let program = filled!(NodeProgram {
+        let program = NodeProgram {
             arguments: self.arguments.clone(),
             latency: Duration::from_millis(self.latency.into()),
             latency_distribution: self.latency_dist,
@@ -247,7 +247,7 @@ impl Arguments {
             setup_timeout: INIT_TIMEOUT,
             numbers_requests_by_client: true,
             ..NodeProgram::new(super::trial::program_path(&self.bin)?, self.workload)
-        });
+        };
         program.with_names(self.node_names()?).map_err(|problem| format!("--nodes: {problem}"))
     }
 
@@ -258,7 +258,7 @@ impl Arguments {
             format!("--concurrency {}: expected 1 to {MAX_CLIENTS} clients, such as 10 or 2n", self.concurrency)
         })?;
         let (defaults, has_registers) = (TrialPlan::new(""), self.workload.id == "lin-kv");
-        Ok(filled!(TrialPlan {
+        Ok(TrialPlan {
             clients,
             readers: if has_registers { trial::readers(clients, program.nodes) } else { 0 },
             duration: self.time_limit,
@@ -271,7 +271,7 @@ impl Arguments {
             seed: self.seed.unwrap_or(defaults.seed),
             follows_jepsen: true,
             ..defaults.clone()
-        }))
+        })
     }
 
     fn faults(&self, nodes: usize) -> Vec<Disruption> {
@@ -344,8 +344,7 @@ impl Arguments {
         });
         let guarantee =
             Guarantee::Properties { model: self.workload.model.to_owned(), properties: options.properties.clone() };
-        let test =
-            filled!(ClusterTest { command: VERB, ..ClusterTest::new(trial.clone(), self.workload.id, guarantee) });
+        let test = ClusterTest { command: VERB, ..ClusterTest::new(trial.clone(), self.workload.id, guarantee) };
         let mut run = match trial::record(&test, &mut cluster, source, context) {
             Ok(run) => run,
             Err(message) => {

@@ -181,7 +181,7 @@ pub(super) fn check_history(question: &Question<'_>) -> Result<String, String> {
     let ToolArguments { model, property, .. } = question.arguments;
 
     // The request has no program, so the name of a model can only be that of a built-in one.
-    let mut request = filled!(CheckOptions { follows_workload: property.is_none(), ..CheckOptions::default() });
+    let mut request = CheckOptions { follows_workload: property.is_none(), ..CheckOptions::default() };
     request.model.clone_from(model);
     if let Some(property) = property {
         request.properties = vec![property.clone()];

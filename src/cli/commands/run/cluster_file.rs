@@ -38,11 +38,8 @@ pub(super) fn setup(path: &Path, args: &Arguments) -> Result<Setup, String> {
     let faults = faults(list, nodes)?;
     let fault_roles = fault_roles(list, nodes, &roles)?;
     let nodes = nodes - roles.iter().filter(|role| !role.has_clients).map(|role| role.nodes.len()).sum::<usize>();
-    let mut trial = filled!(TrialPlan {
-        faults,
-        fault_roles,
-        ..args.trial.trial_with_readers(&cluster.name(), PROGRAM_RATE, nodes)
-    });
+    let mut trial =
+        TrialPlan { faults, fault_roles, ..args.trial.trial_with_readers(&cluster.name(), PROGRAM_RATE, nodes) };
 
     let request = WorkloadRequest {
         id: args.workload.as_deref(),

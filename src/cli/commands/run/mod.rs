@@ -217,7 +217,7 @@ fn system(id: &str, args: &Arguments) -> Result<Setup, String> {
             Guarantee::Properties { model: first.model.to_owned(), properties: properties.to_vec() }
         }
     };
-    let trial = filled!(TrialPlan { faults, ..args.trial.trial_with_readers(id, SYSTEM_RATE, cluster.nodes().len()) });
+    let trial = TrialPlan { faults, ..args.trial.trial_with_readers(id, SYSTEM_RATE, cluster.nodes().len()) };
     let source = workloads::SystemWorkload::new(about, *workload, args.trial.keys.unwrap_or(5));
     let test = args.trial.with_model(ClusterTest::new(trial, workload.id, guarantee))?;
     let caveat = cluster.mutant.map(|mutant| causet_lab::known_bug::missed_bug_hint(id, mutant));
@@ -230,20 +230,18 @@ fn program(args: &Arguments) -> Result<Setup, String> {
     if args.topology.is_some() && workload.id != "broadcast" {
         return Err("--topology: only the workload broadcast has one".to_owned());
     }
-    let program = filled!(NodeProgram {
+    let program = NodeProgram {
         arguments: args.arguments.clone(),
         nodes: args.nodes.unwrap_or(3).into(),
         latency: args.latency.unwrap_or_default(),
         topology: args.topology.unwrap_or_default(),
         ..NodeProgram::new(path, workload)
-    });
+    };
     let mut cluster = MaelstromCluster::new(program);
     cluster.offers_lockstep = true;
     let faults = Disruption::parse_list(args.faults.as_deref().unwrap_or("none"))?;
-    let trial = filled!(TrialPlan {
-        faults,
-        ..args.trial.trial_with_readers(&cluster.name(), PROGRAM_RATE, cluster.nodes().len())
-    });
+    let trial =
+        TrialPlan { faults, ..args.trial.trial_with_readers(&cluster.name(), PROGRAM_RATE, cluster.nodes().len()) };
     let test = ClusterTest::new(trial, workload.id, args.trial.guarantee(workload, workload.properties));
     let source = workload.source(args.trial.keys_of(workload), true)?;
     let test = args.trial.with_model(test)?;

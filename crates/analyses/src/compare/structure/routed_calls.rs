@@ -12,7 +12,6 @@ impl StructureSnapshot {
     }
 
     /// The same file, but with a route in the place of the called paths that a run only knows by that route.
-    #[doc(hidden)]
     pub fn with_routed_calls(&self, run: &Structure) -> Self {
         let names = self.names();
         let mut routed = self.clone();

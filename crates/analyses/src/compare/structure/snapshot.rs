@@ -136,7 +136,6 @@ impl StructureSnapshot {
 
     /// The lines that check nothing because they are mistyped, each with the reason. A misspelled handler is not among them:
     /// it can't be told from one that was renamed.
-    #[doc(hidden)]
     pub fn mistyped(&self, run: &Structure) -> Vec<String> {
         let mut messages = Vec::new();
         for (name, known) in &self.handlers {

@@ -206,7 +206,7 @@ fn slow_calls(
 mod tests {
     use super::*;
     use crate::causal::CausalGraph;
-    use crate::detect::{Settings, Tallies, detect};
+    use crate::detect::{Settings, Tallies};
     use crate::store::{NewSpan, StoreBuilder};
 
     fn store(durations: &[u64]) -> SpanStore {
@@ -227,7 +227,8 @@ mod tests {
         });
         let mut settings = Settings::default();
         thresholds.iter().for_each(|text| settings.set_text(text).unwrap());
-        detect(&View::new(&store, &graph, &settings), reference.as_ref(), &settings)
+        Tallies::new(&View::until(&store, &graph, &settings, &Default::default()).of_all_traces(true), &settings)
+            .judge(reference.as_ref(), &settings)
             .iter()
             .map(|finding| finding.count)
             .sum()

@@ -15,7 +15,6 @@ const NEAR: u64 = 5_000_000_000;
 
 /// Makes the faults that harmed clients the first causes. The analysis has the ranker's causes with their findings.
 /// `reference` has the leaders of the traces that it compared with.
-#[doc(hidden)]
 pub fn blame_servers(analysis: &mut Analysis, reference: Option<&KnownLeaders>) {
     let Some(account) = analysis.servers.take() else { return };
 

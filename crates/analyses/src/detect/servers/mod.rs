@@ -42,7 +42,6 @@ use std::cmp::Reverse;
 use std::collections::BTreeSet;
 
 /// The rule of these findings.
-#[doc(hidden)]
 pub const FAULTY_SERVER: Entry = Entry::documented(Finding::FAULTY_SERVER, include_str!("../docs/faulty-server.md"));
 
 fn unsigned(time: i64) -> u64 {
@@ -184,7 +183,6 @@ fn finding(fault: &ServerFault) -> Finding {
 }
 
 /// Adds a finding for each fault, before the others of its severity. Informational findings count if the settings give them a severity.
-#[doc(hidden)]
 pub fn add_server_findings(account: Option<&ServerAccount>, settings: &Settings, findings: &mut Vec<Finding>) {
     let mut added: Vec<Finding> = account.iter().flat_map(|account| &account.faults).map(finding).collect();
     for finding in &mut added {

@@ -85,7 +85,6 @@ impl Leaders {
 }
 
 /// The servers that led at some time, by service and instance.
-#[doc(hidden)]
 #[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
 pub struct KnownLeaders(BTreeSet<[String; 2]>);
 

@@ -13,7 +13,6 @@ use std::cell::RefCell;
 use std::collections::{BTreeMap, BTreeSet};
 
 #[derive(Clone, Default, Serialize, Deserialize)]
-#[doc(hidden)]
 pub struct Setting<T: Ord = String> {
     pub(crate) processes: BTreeSet<Party<T>>,
     pub(crate) clusters: BTreeSet<T>,
@@ -57,7 +56,6 @@ impl<T: Ord> Setting<T> {
 
 impl Setting {
     /// What some traces say. Those that link to each other must be together.
-    #[doc(hidden)]
     pub fn new(store: &SpanStore, family: &Family) -> Self {
         let calls = Calls::new(store, family);
         let mut rungs = BTreeMap::new();
@@ -77,7 +75,6 @@ impl Setting {
         setting.map(|sym| calls.names.text(sym).to_owned())
     }
 
-    #[doc(hidden)]
     pub fn merge(&mut self, other: Self) {
         self.processes.extend(other.processes);
         self.clusters.extend(other.clusters);
@@ -91,7 +88,6 @@ impl Setting {
     }
 
     /// Names operations as the reference does, so that they can be compared.
-    #[doc(hidden)]
     pub fn follow(&mut self, reference: &Self) {
         self.familiar = reference.footings().map(|(_, of)| [of.service.to_owned(), of.text()]).collect();
     }

@@ -34,7 +34,6 @@ pub(super) enum Asked {
 
 /// What was counted: the part that was asked for.
 #[derive(Default, Serialize, Deserialize)]
-#[doc(hidden)]
 pub struct Answer {
     survey: Survey,
     odds: Vec<Odds>,
@@ -105,7 +104,6 @@ impl<E> Poll<'_, E> {
 
 impl Answer {
     /// Adds the answer of other traces to the same question.
-    #[doc(hidden)]
     pub fn merge(&mut self, other: Self) {
         self.survey.merge(other.survey);
         self.odds.resize_with(self.odds.len().max(other.odds.len()), Odds::default);
@@ -120,7 +118,6 @@ impl Answer {
     }
 
     /// Makes the samples smaller until they take at most so many bytes, or are too small for a test. Returns whether it had to.
-    #[doc(hidden)]
     pub fn fit(&mut self, bytes: u64) -> bool {
         let mut requests = MAX_REQUESTS;
         loop {

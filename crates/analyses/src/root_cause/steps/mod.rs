@@ -22,7 +22,6 @@ use std::collections::BTreeSet;
 use std::sync::Arc;
 
 #[derive(Default, Serialize, Deserialize)]
-#[doc(hidden)]
 pub struct Steps {
     /// In the order of the store.
     pub(super) traces: Vec<Trace>,

@@ -69,7 +69,6 @@ impl Traffic {
     }
 
     /// The service and the span name of each visit and call.
-    #[doc(hidden)]
     pub fn operations(&self) -> impl Iterator<Item = [&str; 2]> + Clone {
         self.names.iter().map(|names| names.each_ref().map(String::as_str))
     }

@@ -42,17 +42,8 @@ pub struct ExportRequest {
     pub message: Vec<u8>,
 }
 
-/// Decodes a request with traces.
-///
-/// # Errors
-/// When the request is malformed; the receiver must answer with "bad request".
-pub fn decode_traces(bytes: Vec<u8>, wire: Wire) -> Result<ExportRequest, String> {
-    decode_traces_within(bytes, wire, &mut |_| Ok(()), |reason| reason)
-}
-
 /// Decodes a request with traces within a limit on memory. `reserve` is called with the bytes that decoding needs in
 /// total, besides the request itself, whenever that grows; its error ends the decoding.
-#[doc(hidden)]
 pub fn decode_traces_within<E>(
     bytes: Vec<u8>,
     wire: Wire,
@@ -247,6 +238,10 @@ pub fn encode(spans: &SpanStore) -> Vec<u8> {
 #[cfg(test)]
 mod tests {
     use super::*;
+
+    fn decode_traces(bytes: Vec<u8>, wire: Wire) -> Result<ExportRequest, String> {
+        decode_traces_within(bytes, wire, &mut |_| Ok(()), |reason| reason)
+    }
 
     fn json(spans: &str) -> Vec<u8> {
         format!(r#"{{"resourceSpans":[{{"scopeSpans":[{{"spans":[{spans}]}}]}}]}}"#).into_bytes()

@@ -12,7 +12,6 @@ use std::io::{self, Write};
 const GROUP: usize = 10_000;
 
 /// Writes all spans as JSON lines.
-#[doc(hidden)]
 pub fn write(store: &SpanStore, to: &mut (dyn Write + Send)) -> io::Result<()> {
     let mut start = 0;
     while start < store.len() {

@@ -55,7 +55,6 @@ fn first_item(mut scope: &[u8]) -> Option<&[u8]> {
 }
 
 /// Whether a record of a segment has logs. The collector never mixes them with spans.
-#[doc(hidden)]
 pub fn is_message(message: &[u8]) -> bool {
     let mut is_logs = None;
     let _ = walk(message, |_, range| _ = is_logs.get_or_insert_with(|| is_group(&message[range])));

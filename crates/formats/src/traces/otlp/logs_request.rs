@@ -14,7 +14,6 @@ use prost::encoding::{WireType, encode_key, encode_varint};
 
 /// The log records of a request.
 #[derive(Default)]
-#[doc(hidden)]
 pub struct LogsRequest {
     /// The records that name a span.
     pub records: Vec<SpanLog>,
@@ -42,7 +41,6 @@ fn put(to: &mut Vec<u8>, number: u32, content: &[u8]) {
 
 impl LogsRequest {
     /// Decodes a request within a limit on memory, like `decode_traces_within`.
-    #[doc(hidden)]
     pub fn decode<E>(
         bytes: &[u8],
         wire: Wire,
@@ -72,19 +70,16 @@ impl LogsRequest {
     }
 
     /// The approximate size in memory, in bytes.
-    #[doc(hidden)]
     pub fn size(&self) -> usize {
         self.bytes
     }
 
     /// The `service.name` of a record.
-    #[doc(hidden)]
     pub fn service(&self, record: usize) -> &str {
         &self.resources[self.scopes[self.encoded[record].0].0].0
     }
 
     /// The selected records, by position, as a `LogsData` message.
-    #[doc(hidden)]
     pub fn encode(&self, keep: &[bool]) -> Vec<u8> {
         let kept: Vec<_> = self.encoded.iter().zip(keep).filter(|(_, kept)| **kept).map(|(record, _)| record).collect();
         let mut message = Vec::new();

@@ -9,21 +9,16 @@ pub(crate) mod json_file;
 pub(super) mod json_sink;
 mod json_store;
 mod json_walk;
-#[doc(hidden)]
 pub mod json_write;
-#[doc(hidden)]
 pub mod logs;
-#[doc(hidden)]
 pub mod logs_index;
 mod logs_json;
-#[doc(hidden)]
 pub mod logs_request;
 pub(crate) mod proto;
 mod proto_direct;
 mod proto_fields;
 pub(crate) mod proto_file;
 mod proto_write;
-#[doc(hidden)]
 pub mod segment;
 #[cfg(test)]
 mod twins;

@@ -22,10 +22,8 @@ use std::io::{self, Read, Seek, SeekFrom};
 use std::path::Path;
 
 /// The format version that is written, and the newest that is read. Segments without records are version 0.
-#[doc(hidden)]
 pub const VERSION: u32 = 1;
 /// Bytes before each message.
-#[doc(hidden)]
 pub const HEADER: usize = 32;
 /// The first byte is neither text nor the beginning of a plausible length.
 const MAGIC: &[u8; 8] = b"\x89causet\n";
@@ -36,7 +34,6 @@ const TIME: &str = "%Y-%m-%dT%H-%M-%S%.3f";
 
 /// What a file in a store is, according to its name.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
-#[doc(hidden)]
 pub enum FileKind {
     Segment,
     /// A segment that was set aside.
@@ -48,7 +45,6 @@ pub enum FileKind {
 
 /// The name of a file in a store. Others use such names, too: a name proves nothing.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
-#[doc(hidden)]
 pub struct StoreName {
     /// When the segment was begun, in milliseconds since 1970.
     pub time: i64,
@@ -56,7 +52,6 @@ pub struct StoreName {
 }
 
 impl StoreName {
-    #[doc(hidden)]
     pub fn of(path: &Path) -> Option<Self> {
         let name = path.file_name()?.to_str()?;
         [FileKind::Damaged, FileKind::Logs, FileKind::Segment, FileKind::Parquet].into_iter().find_map(|kind| {
@@ -71,14 +66,12 @@ impl StoreName {
         })
     }
 
-    #[doc(hidden)]
     pub fn file_name(self) -> String {
         let time = Timestamp::from_millisecond(self.time).unwrap_or(Timestamp::MAX);
         format!("traces-{}{}", time.strftime(TIME), self.kind.suffix())
     }
 
     /// The name of the same spans in another form.
-    #[doc(hidden)]
     pub fn with(self, kind: FileKind) -> Self {
         Self { kind, ..self }
     }
@@ -97,7 +90,6 @@ impl FileKind {
 
 /// What a file says about itself, under a checksum.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-#[doc(hidden)]
 pub struct Stamp {
     pub version: u32,
     /// [`StoreName::time`] of the segment; 0 in a Parquet file that the collector did not write.
@@ -105,7 +97,6 @@ pub struct Stamp {
 }
 
 /// Why data of a later release is refused.
-#[doc(hidden)]
 pub fn too_new(version: u32, supported: u32) -> String {
     format!("format version {version} is newer than this causet supports ({supported}){UPGRADE}")
 }
@@ -144,7 +135,6 @@ impl Header {
 }
 
 /// Appends a record to the bytes of the segment with this time. The message must be shorter than 4 GiB.
-#[doc(hidden)]
 pub fn append_record(to: &mut Vec<u8>, time: i64, message: &[u8]) {
     let start = to.len();
     to.extend_from_slice(MAGIC);
@@ -168,7 +158,6 @@ pub(crate) fn has_record(bytes: &[u8]) -> bool {
 }
 
 /// The stamp of the first intact header of a file; `None` if it is not a segment.
-#[doc(hidden)]
 pub fn stamp(file: impl Read) -> io::Result<Option<Stamp>> {
     let mut records = Records::new(file, 0);
     let mut size = 2 * HEADER;
@@ -193,7 +182,6 @@ pub(super) fn message_at(mut file: &File, offset: u64) -> Option<Vec<u8>> {
 }
 
 /// A stretch of a segment.
-#[doc(hidden)]
 pub struct Piece {
     pub offset: u64,
     pub length: u64,
@@ -204,7 +192,6 @@ pub struct Piece {
 
 /// Why a piece is not an intact record.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-#[doc(hidden)]
 pub enum Fault {
     Damaged,
     /// What a crash leaves at the end: the beginning of a record, or zeros.
@@ -214,7 +201,6 @@ pub enum Fault {
 
 impl Piece {
     /// What is wrong with it, and what that costs.
-    #[doc(hidden)]
     pub fn reason(&self) -> Option<String> {
         let length = self.length;
         Some(match self.fault? {
@@ -227,7 +213,6 @@ impl Piece {
 }
 
 /// Splits a segment into intact records and the damage between them.
-#[doc(hidden)]
 pub struct Records<R> {
     window: Window<R>,
     /// Bytes of messages that failed their checksum. Overlapping records could make that quadratic.
@@ -236,13 +221,11 @@ pub struct Records<R> {
 
 impl<R: Read> Records<R> {
     /// Reads from `source`, which is at this offset of its input.
-    #[doc(hidden)]
     pub fn new(source: R, offset: u64) -> Self {
         Self { window: Window::new(source, offset), failed_bytes: 0 }
     }
 
     /// The next piece; `None` at the end.
-    #[doc(hidden)]
     pub fn next_piece(&mut self) -> io::Result<Option<Piece>> {
         if let Some(header) = self.intact(0)? {
             let (length, version) = (HEADER + header.length, header.stamp.version);

@@ -139,7 +139,6 @@ pub(super) fn add(file: &mut Vec<u8>, spans: &SpanStore, is_sound: bool) -> io::
 /// A Parquet file with an intact index. It is opened anew for each use, because a store may have thousands.
 ///
 /// Whatever is read of it gives `None` if it is damaged, or the file has changed. The file must then be read whole.
-#[doc(hidden)]
 pub struct IndexedFile {
     path: PathBuf,
     trailer: Trailer,
@@ -148,7 +147,6 @@ pub struct IndexedFile {
 }
 
 impl IndexedFile {
-    #[doc(hidden)]
     pub fn open(path: &Path) -> Option<Self> {
         // Opening a pipe would wait for its other end.
         let file = VerifiedFile::new(File::open(path.is_file().then_some(path)?).ok()?, VERSION)?;
@@ -174,7 +172,6 @@ impl IndexedFile {
         is_valid.then(|| Self { path: path.to_owned(), trailer: file.trailer, length: file.length, directory })
     }
 
-    #[doc(hidden)]
     pub fn path(&self) -> &Path {
         &self.path
     }
@@ -187,24 +184,20 @@ impl IndexedFile {
         self.directory.parts.iter().flat_map(|part| &part.groups)
     }
 
-    #[doc(hidden)]
     pub fn spans(&self) -> u64 {
         self.groups().map(|group| u64::from(group.rows)).sum()
     }
 
     /// The start of the earliest span of each row group.
-    #[doc(hidden)]
     pub fn group_starts(&self) -> impl Iterator<Item = u64> {
         self.groups().filter_map(|group| Some(group.starts?.0))
     }
 
     /// At least the number of spans that start in one of the windows.
-    #[doc(hidden)]
     pub fn spans_near(&self, windows: &[Range<u64>]) -> u64 {
         self.groups().filter(|group| group.overlaps(windows)).map(|group| u64::from(group.rows)).sum()
     }
 
-    #[doc(hidden)]
     pub fn synopsis(&self) -> Option<Synopsis> {
         let bytes = self.reopen()?.read(self.directory.synopsis.clone())?;
         let size = zstd::zstd_safe::get_frame_content_size(&bytes).ok()??.min(MAX_SYNOPSIS_BYTES as u64);

@@ -23,20 +23,15 @@ mod sweep;
 #[cfg(test)]
 mod tests;
 
-#[doc(hidden)]
 pub use crate::options::spans::WantedTraces;
-#[doc(hidden)]
 pub use index::IndexedFile;
-#[doc(hidden)]
 pub use outline::OutlineNeeds;
-#[doc(hidden)]
 pub use selective::TraceSearch;
-#[doc(hidden)]
 pub use sweep::{Sweep, TraceBatch};
 
 use super::otlp::json_write::{Events, KeyValues, Links, Plain, span_hex, trace_hex};
 use super::otlp::segment::{Stamp, too_new};
-use crate::store::frames::{Column, ColumnTable, PagedColumn, guarded, has_columns, write_parquet_with};
+use crate::store::frames::{Column, ColumnTable, PagedColumn, guarded, has_columns, write_parquet};
 use crate::store::{Any, ResourceId, Rows, ScopeId, SpanStore, StoredSpan, Sym};
 use crate::stream::in_order;
 use crate::{Format, Layout, Reading, Source, Writes};
@@ -66,7 +61,6 @@ const MIN_GROUP_ROWS: usize = 1000;
 /// A row group also ends at this many bytes of resources and scopes. Each row repeats them, and readers limit that.
 const MAX_REPEATED_BYTES: usize = 128 << 20;
 /// The format version that is written, and the newest that is read.
-#[doc(hidden)]
 pub const VERSION: u32 = 1;
 /// Its key in the footer.
 const VERSION_KEY: &str = "causet.format_version";
@@ -157,7 +151,6 @@ fn declared_version(end: &[u8]) -> u32 {
 }
 
 /// What a file says about itself, at its end or, if it is cut, at its beginning. The time is 0 unless that part is intact.
-#[doc(hidden)]
 pub fn stamp(mut file: impl Read + Seek) -> io::Result<Stamp> {
     let mut head = Vec::new();
     file.by_ref().take(markers::HEAD as u64).read_to_end(&mut head)?;
@@ -190,17 +183,15 @@ fn write_spans(spans: &SpanStore, to: &mut (dyn Write + Send)) -> io::Result<()>
 }
 
 /// A whole file. `time` is that of the collector's segment that it replaces, or 0.
-#[doc(hidden)]
 pub fn encode(spans: &SpanStore, time: i64) -> io::Result<Vec<u8>> {
     encode_in_groups(spans, time, spans.len().div_ceil(MIN_GROUPS).clamp(MIN_GROUP_ROWS, MAX_GROUP_ROWS))
 }
 
 /// The same with at most so many rows in a row group.
-#[doc(hidden)]
 pub fn encode_in_groups(spans: &SpanStore, time: i64, rows: usize) -> io::Result<Vec<u8>> {
     let (mut plain, owners, stamp) = (Vec::new(), OwnerTexts::of(spans), Stamp { version: VERSION, time });
     let pieces = groups(spans, &owners, rows).into_iter().map(|rows| piece(spans, &owners, rows));
-    write_parquet_with(pieces, &[(VERSION_KEY.to_owned(), VERSION.to_string())], &mut plain)?;
+    write_parquet(pieces, &[(VERSION_KEY.to_owned(), VERSION.to_string())], &mut plain)?;
     let is_sound = spans.is_sound();
     let mut file = markers::mark(&plain, stamp, &|rows| is_sound.then(|| outline::note(spans, rows)))?;
     drop(plain);

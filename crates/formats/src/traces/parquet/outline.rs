@@ -28,7 +28,6 @@ pub(super) fn note(store: &SpanStore, rows: Range<usize>) -> String {
 }
 
 /// What a query needs of outlines.
-#[doc(hidden)]
 pub struct OutlineNeeds {
     /// The keys of attributes.
     pub keys: Vec<String>,

@@ -20,7 +20,6 @@ type Test<'a, T> = Option<&'a (dyn Fn(&T) -> bool + Sync)>;
 
 /// Looks for the traces that have a span with any of these properties.
 #[derive(Default)]
-#[doc(hidden)]
 pub struct TraceSearch<'a> {
     pub starts: &'a [Range<u64>],
     pub trace_id: Test<'a, u128>,
@@ -28,7 +27,6 @@ pub struct TraceSearch<'a> {
 }
 
 impl TraceSearch<'_> {
-    #[doc(hidden)]
     pub fn matches(&self, span: StoredSpan<'_>) -> bool {
         self.is_in_time(span.start())
             || self.trace_id.is_some_and(|test| test(&span.trace_id()))
@@ -40,7 +38,6 @@ impl TraceSearch<'_> {
     }
 
     /// Adds the keys of those in a file. It reads two or three columns, and for times only some row groups.
-    #[doc(hidden)]
     pub fn find(&self, file: &IndexedFile, keys: &mut HashSet<u64>, go_on: &dyn Fn() -> bool) -> Option<()> {
         const START: &str = "start_time_unix_nano";
         let mut columns = vec!["trace_id"];
@@ -75,18 +72,15 @@ impl TraceSearch<'_> {
 }
 
 impl WantedTraces {
-    #[doc(hidden)]
     pub fn new(keys: HashSet<u64>, has_linking_spans: bool, unindexed: BTreeSet<PathBuf>) -> Self {
         Self { hashes: sorted(keys.iter().map(|key| mixed(*key))), keys, has_linking_spans, unindexed }
     }
 
     #[inline]
-    #[doc(hidden)]
     pub fn has(&self, trace_id: u128) -> bool {
         self.keys.contains(&trace_key(trace_id))
     }
 
-    #[doc(hidden)]
     pub fn has_span(&self, span: StoredSpan<'_>) -> bool {
         self.has(span.trace_id()) || self.has_linking_spans && span.links().any(|link| self.has(link.trace_id))
     }

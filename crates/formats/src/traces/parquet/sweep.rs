@@ -18,7 +18,6 @@ use std::ops::Range;
 const ENTRIES_AT_ONCE: usize = 1 << 20;
 
 /// The batches of some files. An error is the position of a file that is damaged or has changed.
-#[doc(hidden)]
 pub struct Sweep<'a> {
     files: &'a [IndexedFile],
     /// Each with the position of its file.
@@ -32,7 +31,6 @@ pub struct Sweep<'a> {
 }
 
 /// The spans of a batch.
-#[doc(hidden)]
 pub enum TraceBatch {
     /// They are distinct, and need no repairs.
     Outlines(SpanStore),
@@ -41,7 +39,6 @@ pub enum TraceBatch {
 }
 
 impl<'a> Sweep<'a> {
-    #[doc(hidden)]
     pub fn new(files: &'a [IndexedFile], excluded: &'a WantedTraces) -> Result<Self, usize> {
         let parts =
             files.iter().enumerate().flat_map(|(at, file)| file.directory.parts.iter().map(move |part| (at, part)));
@@ -77,20 +74,17 @@ impl<'a> Sweep<'a> {
     }
 
     /// The number of batches.
-    #[doc(hidden)]
     pub fn batches(&self) -> usize {
         self.parts.len()
     }
 
     /// How often a row group is read, on average. It is large if the files have the spans of a trace in no order.
-    #[doc(hidden)]
     pub fn reads_per_group(&self) -> f64 {
         let groups: usize = self.parts.iter().map(|(_, part)| part.groups.len()).sum();
         (0..self.batches()).map(|batch| self.groups(batch).count()).sum::<usize>() as f64 / groups.max(1) as f64
     }
 
     /// Whether a span of a batch may start in one of the windows.
-    #[doc(hidden)]
     pub fn overlaps(&self, batch: usize, windows: &[Range<u64>]) -> bool {
         self.groups(batch).any(|(_, group, _)| group.overlaps(windows))
     }
@@ -120,7 +114,6 @@ impl<'a> Sweep<'a> {
     }
 
     /// Reads a batch: in outline if that serves the `needs`, and the files vouch for it.
-    #[doc(hidden)]
     pub fn read(&self, batch: usize, needs: Option<&OutlineNeeds>) -> Result<TraceBatch, usize> {
         let groups: Vec<_> = self.groups(batch).collect();
         if let Some(outlines) = needs.and_then(|needs| self.outlines(batch, &groups, needs)) {

@@ -154,7 +154,7 @@ fn damage_beyond_the_parity_costs_its_row_group() {
 fn a_newer_version_is_refused() {
     let (store, mut plain, newer) = (sample(), Vec::new(), Stamp { version: 12, time: 5 });
     let version = [(VERSION_KEY.to_owned(), "12".to_owned())];
-    write_parquet_with([piece(&store, &OwnerTexts::of(&store), 0..1)].into_iter(), &version, &mut plain).unwrap();
+    write_parquet([piece(&store, &OwnerTexts::of(&store), 0..1)].into_iter(), &version, &mut plain).unwrap();
     let mut protected = plain.clone();
     parity::protect(&mut protected, newer);
     let cut = markers::mark(&plain, newer, &|_| None).unwrap()[..100].to_vec();

@@ -44,25 +44,21 @@ impl SpanMapping {
     }
 
     /// Whether a span whose fields contradict each other has failed; `None`: it is undecided.
-    #[doc(hidden)]
     pub fn contradiction_fails(&self) -> Option<bool> {
         self.trust.map(|trust| trust == TrustedField::Failure)
     }
 
     /// The routes that group span names.
-    #[doc(hidden)]
     pub fn routes(&self) -> &[String] {
         &self.routes
     }
 
     /// The fields in `ignore`.
-    #[doc(hidden)]
     pub fn ignored(&self) -> &[String] {
         self.ignore.as_ref().map_or(&[], OneOrMore::all)
     }
 
     /// A copy with further fields in `ignore`.
-    #[doc(hidden)]
     #[must_use]
     pub fn ignoring(&self, fields: &[String]) -> Self {
         let all = [self.ignored(), fields].concat();
@@ -70,7 +66,6 @@ impl SpanMapping {
     }
 
     /// Whether a field, or a map that it is in, is in `ignore`.
-    #[doc(hidden)]
     pub fn ignores(&self, path: &str) -> bool {
         let mut holders = path.match_indices('.').map(|(end, _)| &path[..end]).chain([path]);
         holders.any(|holder| self.ignored().iter().any(|ignored| same_name(ignored, holder)))

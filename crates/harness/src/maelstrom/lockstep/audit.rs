@@ -9,7 +9,6 @@ use crate::maelstrom::message::{contrast, excerpt};
 use std::collections::BTreeMap;
 
 /// What repeating the steps of a run has shown.
-#[doc(hidden)]
 #[derive(Default)]
 pub struct ProgramAudit {
     /// The first output that differs.

@@ -15,7 +15,6 @@ pub(super) enum CasResponse {
 }
 
 /// What one or more runs have exercised.
-#[doc(hidden)]
 #[derive(Clone, Default)]
 pub struct ProgramCoverage {
     runs: u64,

@@ -47,7 +47,6 @@ const TOLERATED: &[&str] = &[
 ];
 
 /// A program that speaks the lockstep protocol.
-#[doc(hidden)]
 #[derive(Clone)]
 pub struct SimulatedProgram {
     about: &'static SystemInfo,

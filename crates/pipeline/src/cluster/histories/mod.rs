@@ -240,10 +240,10 @@ fn remarks(parts: &[Checked]) -> Vec<Remark> {
         } else if !remark.is_about_all_operations()
             && kept.iter().all(|known| known.cause.is_none() || known.cause != remark.cause)
         {
-            kept.push(filled!(Remark {
+            kept.push(Remark {
                 text: format!("{}, in one of {} partitions", remark.text, parts.len()),
                 ..remark.clone()
-            }));
+            });
         }
     }
     kept

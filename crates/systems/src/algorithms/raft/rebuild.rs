@@ -10,7 +10,7 @@
 //! 4. It follows the leader, but neither votes nor stands for election until it has an entry of the current term. That
 //!    leader was elected without it, so its log has all entries that are committed with the lost acknowledgments (§5.4.3).
 //!
-//! [`Message`] can't get new variants, and no leader has the term 0. So a `Heartbeat` of that term is the question, with the
+//! Servers of earlier releases must decode each [`Message`], and no leader has the term 0. So a `Heartbeat` of that term is the question, with the
 //! nonce as `round`, and an `Append` of that term is the answer, with the nonce as `commit`. From the second step on, the
 //! vote on disk is for [`NOBODY`]; a restart continues with the last step if the log has entries, and else begins again.
 

@@ -5,7 +5,6 @@ use crate::node::{Broken, NodeId, Precedent};
 
 /// The causes of what happened in a run.
 #[derive(Clone, Debug, Default)]
-#[non_exhaustive]
 pub struct TrueCauses {
     /// The first event of each step that took a branch of the known bug. The correct code may have done the same.
     pub bug_steps: Vec<RecordedId>,
@@ -31,7 +30,6 @@ pub struct Breach {
 
 /// What a fault did to a message, a write or a node.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-#[non_exhaustive]
 pub struct FaultEffect {
     /// What happened.
     pub harm: Harm,
@@ -47,7 +45,6 @@ pub struct FaultEffect {
 
 /// The kinds of [`FaultEffect`].
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-#[non_exhaustive]
 pub enum Harm {
     /// A message was lost.
     Lost,

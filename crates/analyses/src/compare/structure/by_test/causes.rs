@@ -87,14 +87,15 @@ impl<'a> Cause<'a> {
 
         let mut others: BTreeSet<&String> = self.sightings.iter().map(|sighting| sighting.test).collect();
         others.remove(example.test);
-        filled!(TestChange {
+        TestChange {
             kind: *kind,
             title,
             code: example.code().cloned(),
             tests: [example.test].into_iter().chain(others).cloned().collect(),
             example: span.clone(),
             fingerprint: fingerprint(&["test-change", &format!("{kind:?}"), example.handler, subject]),
-        })
+            ..TestChange::default()
+        }
     }
 }
 

@@ -1,6 +1,6 @@
 //! A [`Kv`] with atomic operations on several keys, and with expiry: the state machine of `raft` and `cache`.
 //!
-//! The types of `Kv` are released and can't gain variants, so these stand beside them. Whatever `Kv` can express has the same
+//! Servers' logs contain the encoding of `Kv`, which other systems share, so these types stand beside it. Whatever `Kv` can express has the same
 //! bytes and the same `Debug` text here: stored logs contain the bytes, simulated runs depend on their number, and stored
 //! scripts quote the text.
 
