@@ -44,7 +44,7 @@ pub mod cli;
 /// let context = Context::default();
 /// let data = read(&Inputs::new(["testdata/gate/bad.jsonl"]), &context);
 /// let mut options = QueryOptions::default();
-/// options.conditions.push("status == 'error'".into());
+/// options.filter.conditions.push("status == 'error'".into());
 /// options.by.push("service".into());
 /// let rows = query(&data, &options, &context)?.rows.unwrap_or_default();
 /// assert!(rows[0].fields["service"].is_string() && rows[0].errors == rows[0].count);

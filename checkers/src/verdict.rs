@@ -57,10 +57,36 @@ pub struct Counterexample {
     pub failed_at: Option<u32>,
     /// The first few states that were possible just before it returned, as text; empty if they are not known.
     pub states: Vec<String>,
+    /// What went wrong; `None` if the explanation has only premises.
+    pub conclusion: Option<Conclusion>,
     /// The explanation, step by step.
     pub because: Vec<Because>,
     /// The engine that decided.
     pub engine: &'static str,
+}
+
+/// What went wrong in a violation.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub struct Conclusion {
+    /// The id of the anomaly.
+    pub anomaly: String,
+    /// The wrong operation.
+    pub operation: u32,
+    /// The operation that contradicts it.
+    pub other: Option<u32>,
+    /// The evidence in one sentence.
+    pub clauses: Vec<Clause>,
+    /// The results that it could have returned, as a list.
+    pub legal: Option<String>,
+}
+
+/// A part of a sentence.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub struct Clause {
+    /// Its words.
+    pub text: String,
+    /// The operation whose name they end with.
+    pub operation: Option<u32>,
 }
 
 /// One step of an explanation.

@@ -50,14 +50,14 @@ unsafe impl GlobalAlloc for Allocator {
 #[inline]
 fn checked(pointer: *mut u8) -> *mut u8 {
     if pointer.is_null() {
-        wait_for_report();
+        await_reporter();
     }
     pointer
 }
 
 /// Returns only if nothing watches the address space. It must not allocate.
 #[cold]
-fn wait_for_report() {
+fn await_reporter() {
     if IS_WATCHED.load(Ordering::Acquire) {
         IS_EXHAUSTED.store(true, Ordering::Release);
         std::thread::sleep(PATIENCE);

@@ -166,8 +166,8 @@ pub(super) struct Filters {
 
 impl Filters {
     pub(super) fn filter(&self, reference: Option<(Moment, Moment)>) -> Filter {
-        let Self { trace_id, service, operation, period: Period { since, until }, .. } = self.clone();
-        Filter { trace: trace_id, services: service, operations: operation, since, until, reference }
+        let Self { conditions, trace_id, service, operation, period: Period { since, until } } = self.clone();
+        Filter { trace: trace_id, services: service, operations: operation, conditions, since, until, reference }
     }
 }
 

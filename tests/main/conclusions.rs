@@ -28,7 +28,7 @@ fn no_value_moves_a_line_number() {
         // The report of a program has only the released fields, as a stored one has.
         let context = Context::default();
         let report = check(&read_bytes("h", history.as_bytes(), &context), &CheckOptions::default(), &context);
-        assert_eq!(report.results[0].counterexamples[0].conclusion().text, text);
+        assert_eq!(report.results[0].counterexamples[0].headline().text, text);
     }
 }
 
@@ -137,7 +137,7 @@ fn a_program_gets_the_line_numbers_of_a_shortened_value() {
 
     let context = Context::default();
     let report = check(&read_bytes("h", history.as_bytes(), &context), &CheckOptions::default(), &context);
-    assert_eq!(report.results[0].counterexamples[0].conclusion().text, conclusion(&history)["text"]);
+    assert_eq!(report.results[0].counterexamples[0].headline().text, conclusion(&history)["text"]);
 }
 
 #[test]
@@ -149,4 +149,18 @@ fn each_transaction_has_its_own_line_and_a_label_with_what_it_read() {
         "T1 (process 0): append 1 to x (line 1)",
         "h:2  read x = []",
     ]);
+}
+
+#[test]
+fn a_stored_sentence_has_the_position_of_its_read_before_the_legal_results() {
+    let stored = std::fs::read_to_string("testdata/released/4d7f85c/stored/reports/check.json").unwrap();
+    let mut stored: Value = serde_json::from_str(&stored).unwrap();
+    let example = stored["results"][0]["counterexamples"][0].as_object_mut().unwrap();
+    example.remove("conclusion_parts");
+    let text = "no-valid-order: get returned 1; it could have returned 2 or 3";
+    example["because"] = json!([{"kind": "anomaly", "from": 0, "to": null, "text": text}]);
+
+    let report: causet::outcome::Report = serde_json::from_value(stored).unwrap();
+    let line = report.results[0].counterexamples[0].headline().text;
+    assert!(line.ends_with("get returned 1 (line 1); it could have returned 2 or 3"), "{line}");
 }

@@ -282,13 +282,17 @@ fn exact_events_give_the_order_that_they_state() {
         let mut written = Vec::new();
         let formats::Writes::Order(write) = by_id("causal-jsonl").unwrap().writes else { panic!("it has an order") };
         write(&mut order.rows(&spans), &mut written).unwrap();
+        // The files have only the clocks.
+        let origin = regex::Regex::new(r#"(?m),"trace_id":.*\}$"#).unwrap();
+        let written = origin.replace_all(str::from_utf8(&written).unwrap(), "}").into_owned();
+
         let expected = path.with_extension("order");
         if std::env::var_os("UPDATE").is_some() {
             fs::write(expected, written).unwrap();
             continue;
         }
         let expected = fs::read_to_string(expected).unwrap();
-        assert_eq!(String::from_utf8(written).unwrap(), expected, "{}", path.display());
+        assert_eq!(written, expected, "{}", path.display());
     }
 }
 

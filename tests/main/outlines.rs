@@ -45,7 +45,7 @@ fn assert_same_answers(name: &str, file: &[u8], conditions: &[&str]) {
     let data = pipeline::read(&Inputs::new([&path]), &context);
     for condition in conditions {
         let mut options = QueryOptions::default();
-        options.conditions.push((*condition).to_owned());
+        options.filter.conditions.push((*condition).to_owned());
         options.by = ["service", "operation", "kind", "status"].map(str::to_owned).into();
         options.filter.since = Some("-1h".parse().unwrap());
         let expected = json!(pipeline::query(&data, &options, &context).unwrap());

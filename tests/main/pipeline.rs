@@ -230,6 +230,6 @@ fn an_error_tells_a_filter_from_a_condition() {
     options.filter.services.push("nobody".to_owned());
     assert!(matches!(pipeline::query(&data, &options, &context), Err(pipeline::Error::Filter(_))));
 
-    options.conditions.push("status ==".to_owned());
+    options.filter.conditions.push("status ==".to_owned());
     assert!(matches!(pipeline::query(&data, &options, &context), Err(pipeline::Error::Condition(_))));
 }

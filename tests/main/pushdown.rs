@@ -184,10 +184,11 @@ fn a_query_in_batches_is_that_of_everything() {
                 .iter()
                 .map(|it| it.to_string())
                 .collect();
-            options.conditions.extend((random.below(2) == 0).then(|| random.choose(&conditions).to_owned()));
+            let condition = (random.below(2) == 0).then(|| random.choose(&conditions).to_owned());
             options.sums.extend((random.below(3) == 0).then(|| random.choose(&["size", "route"]).to_owned()));
             options.percentiles.extend((random.below(3) == 0).then(|| "size".to_owned()));
             options.filter = if round % 2 == 0 { filter(random) } else { Filter::default() };
+            options.filter.conditions.extend(condition);
             // With a period, the first finds the traces, and the second aggregates in batches.
             let scale = Scale { small_spans: random.choose(&[100, 0]), ..TINY };
             let found = pipeline::query_inputs(&inputs, &options, scale, &|_| {}, &context);
@@ -200,7 +201,7 @@ fn a_query_in_batches_is_that_of_everything() {
                     texts
                         .chain(report.cause.iter_mut().map(|cause| &mut cause.detail))
                         .for_each(|text| text.truncate(text.find("(first").unwrap_or(text.len())));
-                    if options.filter.is_empty() { json!(report) } else { of_selection(json!(report)) }
+                    if options.filter.has_only_conditions() { json!(report) } else { of_selection(json!(report)) }
                 });
             assert_same(&found, &expected, &format!("seed {seed}, {options:?}"));
         }

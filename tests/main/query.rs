@@ -47,7 +47,7 @@ fn columns(report: &Value, names: &[&str]) -> Value {
 
 fn options(conditions: &[&str], by: &[&str]) -> QueryOptions {
     let mut options = QueryOptions::default();
-    options.conditions = conditions.iter().map(|text| (*text).to_owned()).collect();
+    options.filter.conditions = conditions.iter().map(|text| (*text).to_owned()).collect();
     options.by = by.iter().map(|text| (*text).to_owned()).collect();
     options
 }

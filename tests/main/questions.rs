@@ -55,7 +55,7 @@ fn read(spans: &[Span]) -> Data {
 /// The ids of the spans that certainly meet a condition.
 fn matching(data: &Data, condition: &str) -> BTreeSet<u64> {
     let mut options = QueryOptions::default();
-    options.conditions.push(condition.to_owned());
+    options.filter.conditions.push(condition.to_owned());
     options.by.push("id".to_owned());
     let rows = pipeline::query(data, &options, &Context::default()).unwrap().rows.unwrap();
     rows.iter().map(|row| row.fields["id"].as_u64().unwrap()).collect()

@@ -36,8 +36,11 @@ fn redaction_does_not_depend_on_the_wording() {
         random.shuffle(&mut quotations);
 
         let mut part = Report::default();
-        part.analysis.quotations.clone_from(&quotations);
-        part.analysis.root_causes.push(RootCause { reason: recorded.clone(), ..RootCause::default() });
+        part.analysis.root_causes.push(RootCause {
+            reason: recorded.clone(),
+            quotations: quotations.clone(),
+            ..RootCause::default()
+        });
         part.analysis.findings.push(Finding { title: recorded.clone(), quotations, ..Finding::default() });
 
         for (shows_values, expected) in [(false, &redacted), (true, &recorded)] {

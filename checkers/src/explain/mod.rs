@@ -11,16 +11,15 @@ mod timeline;
 
 #[doc(hidden)]
 pub use crate::query::assert_linearizable;
-#[doc(hidden)]
-pub use conclusion::{Conclusion, StepView};
-pub(crate) use conclusion::{Sentence, concluding_step};
+pub(crate) use conclusion::Sentence;
+pub use conclusion::{concluding_step, repeating_step};
 pub use etcd::etcd_words;
 #[doc(hidden)]
 pub use names::AnomalyName;
 pub use timeline::{Style, timeline};
 
 use crate::history::{History, Status, Value};
-use crate::verdict::{Counterexample, case_depths};
+use crate::verdict::{Conclusion, Counterexample, case_depths};
 use std::fmt::Write;
 
 /// An operation as text: `write 1`, `read → 2`, `cas [1, 2] → true`, `dequeue → ?` if the output is unknown, `write 1 →
@@ -94,14 +93,14 @@ pub(crate) fn shorten(text: String) -> String {
 
 /// A counterexample as text: the conclusion, the explanation and the timeline.
 pub fn text(history: &History, counterexample: &Counterexample, style: Style) -> String {
-    let steps = counterexample.steps();
-    let conclusion = Conclusion::among(&steps).map(|it| it.line(&counterexample.partition, |_| None) + "\n");
-    let mut text = conclusion.unwrap_or_default();
+    let conclusion = counterexample.conclusion.as_ref();
+    let mut text = conclusion.map(|it| it.line(&counterexample.partition, |_| None) + "\n").unwrap_or_default();
 
-    let headline = Conclusion::headline(&steps);
-    for (position, depth) in case_depths(steps.iter().map(|step| step.kind)).enumerate() {
-        if Some(position) != headline && !Conclusion::is_mark(steps[position].kind) {
-            text.push_str(&format!("{}- {}\n", "  ".repeat(depth), steps[position].text));
+    let kinds = counterexample.step_kinds();
+    let repeating = repeating_step(&kinds);
+    for (position, depth) in case_depths(kinds.iter().copied()).enumerate() {
+        if Some(position) != repeating && Conclusion::former_id(kinds[position]).is_none() {
+            text.push_str(&format!("{}- {}\n", "  ".repeat(depth), counterexample.because[position].text));
         }
     }
     text.push_str(&timeline(history, counterexample, style));

@@ -101,7 +101,7 @@ impl<'a> AnomalyName<'a> {
     }
 
     /// The anomaly that a step states if an argument begins with it.
-    pub(crate) fn of_step(kind: &'a str) -> Option<Self> {
+    pub fn of_step(kind: &'a str) -> Option<Self> {
         match kind {
             "stale" | "replaced" => Some(Self::StaleRead),
             "lost" => Some(Self::LostWrite),

@@ -87,15 +87,10 @@ impl<'h> IsolationAnalysis<'h> {
 
     /// Whether the history satisfies a level.
     pub fn judge(&self, level: &Level, budget: &Budget) -> Verdict {
-        self.verdict(level, budget).without_parts()
-    }
-
-    /// The verdict on a level, with the parts of its conclusions.
-    pub(crate) fn verdict(&self, level: &Level, budget: &Budget) -> Verdict {
         if let Some(table) = &self.table {
             let unknown = |Unsupported(detail)| Verdict::Unknown(Cause { kind: CauseKind::Unsupported, detail });
             let judge =
-                |history: History| IsolationAnalysis::new(&history, self.initial).map(|it| it.verdict(level, budget));
+                |history: History| IsolationAnalysis::new(&history, self.initial).map(|it| it.judge(level, budget));
             return match table.wrong_result() {
                 Some(found) => Verdict::Violated(vec![found]),
                 None => table.lowered(level).and_then(judge).unwrap_or_else(unknown),
@@ -145,7 +140,7 @@ impl<'h> IsolationAnalysis<'h> {
         let judge = |history: &History| {
             let case = IsolationAnalysis::new(history, self.initial).ok()?;
             if repeats.is_one_case() {
-                return Some(case.verdict(level, budget));
+                return Some(case.judge(level, budget));
             }
             let left = repeated::MOST_STEPS.checked_sub(meter.steps())?;
             let example = match meter.part(left, |meter| case.decide(level, meter)) {

@@ -5,7 +5,7 @@ use super::findings::{Finding, Oddity};
 use super::levels::Level;
 use super::shrink::shrink;
 use super::transactions::Chain;
-use super::words::{ENGINE, Narrator, headline};
+use super::words::{Narrator, headline};
 use crate::budget::{Budget, CheckStage, Meter};
 use crate::explain::AnomalyName;
 use crate::verdict::{Because, Cause, CauseKind, Counterexample};
@@ -104,7 +104,8 @@ impl<'h> IsolationAnalysis<'h> {
         let writes = contested.into_iter().flat_map(|key| made.chains(key)).take(PAIRS);
         let writes = Vec::from_iter(writes.map(|chain| narrator.evidence(chain.first, narrator.wrote(chain.start))));
 
-        let mut because = headline(AnomalyName::NoValidOrder.id(), made.span(0).operation, text, &writes);
+        let mut example = headline(AnomalyName::NoValidOrder.id(), made.span(0).operation, text, &writes);
+        let because = &mut example.because;
         because.extend(narrator.introductions());
         for Case { assumed, wrong } in &cases {
             for (earlier, later) in assumed {
@@ -123,8 +124,7 @@ impl<'h> IsolationAnalysis<'h> {
                 _ => {}
             }
         }
-        let operations = narrator.operations();
-        Counterexample { operations, minimal: true, because, engine: ENGINE, ..Counterexample::default() }
+        Counterexample { operations: narrator.operations(), ..example }
     }
 
     /// The anomaly if a chain comes before one whose first writer had read the version before both.

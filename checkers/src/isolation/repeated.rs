@@ -9,7 +9,6 @@
 
 use super::words::ENGINE;
 use crate::budget::Budget;
-use crate::explain::Conclusion;
 use crate::history::{Action, History, LIST, Status, Step, Steps, Value};
 use crate::verdict::{Because, Counterexample, Verdict};
 use std::cmp::Reverse;
@@ -219,9 +218,7 @@ impl<'h> Repeats<'h> {
         let mut operations = Vec::from_iter(shown);
         operations.sort_by_key(|op| history.operation(*op).call);
         // A case in which a read saw a failed write, or its own later one, has a short anomaly that says nothing.
-        let telling = (0..found.len())
-            .max_by_key(|at| found[*at].because.iter().filter(|step| !Conclusion::is_part(step.kind)).count())
-            .unwrap_or(0);
+        let telling = (0..found.len()).max_by_key(|at| found[*at].because.len()).unwrap_or(0);
         let first = found.swap_remove(telling);
         let text = match given.is_lowered {
             true => "reads may have seen one of several writes, and each choice has an anomaly",

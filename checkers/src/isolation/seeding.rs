@@ -9,7 +9,7 @@ use super::levels::{Level, LevelScope};
 use super::transactions::{NONE, Transactions};
 use super::words::SHOWS_ORDER;
 use crate::budget::Meter;
-use crate::explain::{AnomalyName, Conclusion};
+use crate::explain::AnomalyName;
 use crate::order::Sort;
 use crate::verdict::{Because, Counterexample};
 
@@ -65,7 +65,7 @@ impl Transactions<'_> {
         self.add_evidence(&mut example, &beside, SHOWS_ORDER);
         self.add_evidence(&mut example, seeds, "an earlier transaction seeded the rows");
 
-        let mut marks = Vec::from_iter(Conclusion::among(&example.steps())?.formerly(AnomalyName::NoValidOrder));
+        let mut marks = Vec::from_iter(example.conclusion.as_ref()?.formerly(AnomalyName::NoValidOrder));
         marks.extend(seeds.iter().map(|&seed| Because {
             kind: "context",
             from: self.span(seed).operation,

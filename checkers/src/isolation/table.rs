@@ -10,7 +10,7 @@
 
 use super::levels::{Anomaly, Level};
 use super::predicate::Predicate;
-use super::words::{ENGINE, Evidence, bare, headline, step_words};
+use super::words::{Evidence, bare, headline, step_words};
 use crate::history::{Action, History, NIL, Status, Step, Steps, Value, commit_version, parts, predicate_read, steps};
 use crate::intern::{Ids, intern};
 use crate::models::Unsupported;
@@ -164,15 +164,9 @@ impl<'h> Table<'h> {
                 let evidence = Evidence { operation: from, subject: "T1".to_owned(), predicate };
 
                 let steps = [("transaction", introduction), (kind, evidence.text())];
-                let mut because = headline(kind, from, summary, &[evidence]);
-                because.extend(steps.map(|(kind, text)| Because { kind, from, to: None, text }));
-                return Some(Counterexample {
-                    operations: vec![from],
-                    minimal: true,
-                    because,
-                    engine: ENGINE,
-                    ..Default::default()
-                });
+                let mut example = headline(kind, from, summary, &[evidence]);
+                example.because.extend(steps.map(|(kind, text)| Because { kind, from, to: None, text }));
+                return Some(Counterexample { operations: vec![from], ..example });
             }
         }
         None

@@ -4,11 +4,11 @@ use super::findings::{Cycle, Finding, Link, Oddity, Relation};
 use super::levels::{Anomaly, LevelScope};
 use super::predicate::Predicate;
 use super::transactions::{NONE, Transactions};
-use crate::explain::{AnomalyName, Conclusion, Sentence, brief};
+use crate::explain::{AnomalyName, Sentence, brief};
 use crate::history::{Action, Status, Value, commit_version, parts, predicate_read, steps};
 use crate::models::store::entries;
 use crate::order::Sort;
-use crate::verdict::{Because, Counterexample};
+use crate::verdict::{Because, Conclusion, Counterexample};
 
 /// The engine that finds them.
 pub(crate) const ENGINE: &str = "dependencies";
@@ -251,14 +251,17 @@ pub(super) fn step_words(step: &Value, has_result: bool) -> Option<String> {
     })
 }
 
-/// The first steps of a counterexample: the anomaly, what it means, and the evidence with its keys and values.
-pub(super) fn headline(id: &str, operation: u32, summary: &str, evidence: &[Evidence]) -> Vec<Because> {
+/// The beginning of a counterexample: the anomaly, what it means, and the evidence with its keys and values.
+pub(super) fn headline(id: &str, operation: u32, summary: &str, evidence: &[Evidence]) -> Counterexample {
     let mut sentence = Sentence::default().say(summary);
     for (position, Evidence { operation, subject, predicate }) in evidence.iter().enumerate() {
         let separator = if position == 0 { ": " } else { "; " };
         sentence = sentence.cite(*operation, format!("{separator}{subject}")).say(format!(" {predicate}"));
     }
-    Conclusion::new(AnomalyName::with_id(id), operation, None, sentence).steps()
+
+    let conclusion = Conclusion::new(AnomalyName::with_id(id), operation, None, sentence);
+    let because = vec![conclusion.step()];
+    Counterexample { conclusion: Some(conclusion), because, minimal: true, engine: ENGINE, ..Counterexample::default() }
 }
 
 /// A key without quotes.
@@ -340,10 +343,9 @@ impl Transactions<'_> {
         on_keys.order_by_key(|link| !matches!(link.relation, Relation::Rw { .. } | Relation::Seen { .. }));
         let evidence = Vec::from_iter(on_keys.iter().take(MAX_IN_HEADLINE).map(|link| narrator.dependency(link)));
 
-        let mut because = headline(&name, first, summary, &evidence);
-        because.extend(narrator.introductions().chain(cycle.links.iter().map(|link| narrator.link(link))));
-        let (operations, minimal) = (narrator.operations(), cycle.minimal);
-        Counterexample { operations, minimal, because, engine: ENGINE, ..Counterexample::default() }
+        let mut example = headline(&name, first, summary, &evidence);
+        example.because.extend(narrator.introductions().chain(cycle.links.iter().map(|link| narrator.link(link))));
+        Counterexample { operations: narrator.operations(), minimal: cycle.minimal, ..example }
     }
 
     /// A finding as a counterexample.
@@ -360,11 +362,10 @@ impl Transactions<'_> {
         };
 
         let step = narrator.finding(finding);
-        let mut because =
+        let mut example =
             headline(id, step.from, summary, &[narrator.oddity(finding.transaction, other, &finding.oddity)]);
-        because.extend(narrator.introductions().chain([step]));
-        let operations = narrator.operations();
-        Counterexample { operations, minimal: true, because, engine: ENGINE, ..Counterexample::default() }
+        example.because.extend(narrator.introductions().chain([step]));
+        Counterexample { operations: narrator.operations(), ..example }
     }
 
     /// The other transaction that a finding is about, if there is one.

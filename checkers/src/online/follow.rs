@@ -145,13 +145,13 @@ impl Follower {
             [] => "no state allows it".to_owned(),
             states => format!("the {} was {}", self.stream.noun(), states.join(" or ")),
         };
-        let because = failed_at.map(|at| {
+        let only_reads = |at: u32| {
             let wrong = history.operation(at);
             let (function, output) = (history.function(at as usize), Some(&wrong.output));
-            let call = Call { function, input: &wrong.input, output, process: wrong.process };
-            refused(&history, at, self.model.only_reads(&call), &was)
-        });
-        let example = Counterexample {
+            self.model.only_reads(&Call { function, input: &wrong.input, output, process: wrong.process })
+        };
+        let because = failed_at.map(|at| refused(&history, at, only_reads(at), &was));
+        let mut example = Counterexample {
             partition: key.clone(),
             operations: (0..history.len() as u32).collect(),
             failed_at,
@@ -160,6 +160,7 @@ impl Follower {
             engine: "stream",
             ..Counterexample::default()
         };
+        example.conclusion = example.stated_conclusion(&history, only_reads);
         (history, Verdict::Violated(vec![example]))
     }
 }

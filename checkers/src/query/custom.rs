@@ -92,7 +92,6 @@ impl CustomModel {
             starts: None,
             transactions,
             trials,
-            is_for_report: false,
         }
     }
 }
@@ -103,10 +102,9 @@ impl Prepared<'_> {
     /// # Errors
     /// [`QueryError`], if the query is invalid.
     pub fn again<'b>(&self, history: &'b History, query: &'b Query<'b>) -> Result<Prepared<'b>, QueryError> {
-        let prepared = match &self.custom {
-            Some(custom) => custom.prepare(history, query),
-            None => prepare(history, query)?,
-        };
-        Ok(Prepared { is_for_report: self.is_for_report, ..prepared })
+        match &self.custom {
+            Some(custom) => Ok(custom.prepare(history, query)),
+            None => prepare(history, query),
+        }
     }
 }

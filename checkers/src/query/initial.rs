@@ -371,7 +371,6 @@ impl Prepared<'_> {
     fn only<'k>(&self, keys: impl IntoIterator<Item = &'k Value>) -> Prepared<'_> {
         let places = keys.into_iter().filter_map(|key| self.objects.binary_search_by(|object| object.0.cmp(key)).ok());
         Prepared {
-            is_for_report: self.is_for_report,
             history: self.history,
             query: self.query,
             entry: self.entry,

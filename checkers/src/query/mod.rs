@@ -222,7 +222,6 @@ pub struct Prepared<'a> {
     transactions: OnceLock<Result<IsolationAnalysis<'a>, Unsupported>>,
     /// By level: the result of a short search, made because it could settle another level.
     trials: Mutex<BTreeMap<&'static str, Outcome>>,
-    is_for_report: bool,
 }
 
 /// Selects the model of a history and splits its operations by key. See [`crate::prepare`].
@@ -267,7 +266,6 @@ pub(crate) fn prepare<'a>(history: &'a History, query: &'a Query<'a>) -> Result<
         starts: None,
         transactions,
         trials,
-        is_for_report: false,
     };
 
     let mut redis = prepared.redis_models(!prepared.has_unknown_starts());
@@ -301,13 +299,6 @@ impl Prepared<'_> {
         Ok(excuses::weigh(self, property, self.settle(property), admitted, conclude))
     }
 
-    /// Lets counterexamples keep the parts of their [conclusions](crate::explain::Conclusion), which reports are made from.
-    #[doc(hidden)]
-    #[must_use]
-    pub fn for_report(self) -> Self {
-        Self { is_for_report: true, ..self }
-    }
-
     fn conclude(&self, property: &'static PropertyEntry, mut outcome: Outcome) -> Outcome {
         // The counterexamples of these come from the checks of other levels.
         let is_concluded = matches!(property.decide, Decide::Between(..) | Decide::Strongest);
@@ -319,8 +310,7 @@ impl Prepared<'_> {
                 self.suggest_cause(example);
             }
         }
-
-        if self.is_for_report { outcome } else { Outcome { verdict: outcome.verdict.without_parts(), ..outcome } }
+        outcome
     }
 
     /// The operations of the object with this key; none if there is no such object.
@@ -486,6 +476,13 @@ pub(crate) fn run_model(model: &dyn AnyModel, history: &History, budget: &Budget
     let verdicts = linearizability::decide_together(&subject, budget, || decide_all(&objects, budget, false, decide));
     let mut verdict = verdicts.into_iter().reduce(Verdict::and).unwrap_or(Verdict::Holds(Witness::default()));
     recheck(&mut verdict, &linearizability::ENTRY, &subject, None, &budget.stop);
+
+    if let Verdict::Violated(examples) = &mut verdict {
+        for example in examples {
+            example.conclusion =
+                example.stated_conclusion(history, |index| model.only_reads(history, index).unwrap_or(false));
+        }
+    }
     verdict
 }
 

@@ -205,6 +205,10 @@ pub(super) fn renumber(example: &mut Counterexample, extended: &History, indices
         step.from = original(step.from, extended, indices).unwrap_or(anchor);
         step.to = step.to.and_then(|index| original(index, extended, indices));
     }
+    if let Some(conclusion) = &mut example.conclusion {
+        conclusion.operation = original(conclusion.operation, extended, indices).unwrap_or(anchor);
+        conclusion.cited_mut().for_each(|cited| *cited = cited.and_then(|index| original(index, extended, indices)));
+    }
 }
 
 fn original(index: u32, extended: &History, indices: &[u32]) -> Option<u32> {

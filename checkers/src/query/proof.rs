@@ -6,7 +6,6 @@
 
 use super::{Prepared, Query, despite_retries};
 use crate::budget::Shrink;
-use crate::explain::Conclusion;
 use crate::order::Sort;
 use crate::properties::linearizability::{SHOWN, core};
 use crate::properties::{PropertyEntry, TimeUse};
@@ -19,7 +18,10 @@ impl Prepared<'_> {
         let mut shown = BTreeSet::from_iter(example.operations.iter().copied());
         for step in &example.because {
             shown.extend(step.to.into_iter().chain([step.from]));
-            cited.extend(step.to.filter(|_| Conclusion::is_part(step.kind)));
+        }
+        if let Some(conclusion) = &example.conclusion {
+            cited.extend(conclusion.clauses.iter().filter_map(|clause| clause.operation).chain(conclusion.other));
+            shown.extend(cited.iter().copied().chain([conclusion.operation]));
         }
         example.because.retain(|step| step.kind != "context" || !cited.contains(&step.from));
 

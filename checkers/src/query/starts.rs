@@ -241,7 +241,10 @@ impl Prepared<'_> {
 
 /// Calls [`UNOBSERVED`] unknown wherever a proof mentions it.
 pub(super) fn remove_stand_in(example: &mut Counterexample) {
-    for text in example.because.iter_mut().map(|step| &mut step.text).chain(&mut example.states) {
+    let conclusion = example.conclusion.iter_mut().flat_map(|conclusion| {
+        conclusion.clauses.iter_mut().map(|clause| &mut clause.text).chain(&mut conclusion.legal)
+    });
+    for text in example.because.iter_mut().map(|step| &mut step.text).chain(conclusion).chain(&mut example.states) {
         *text = without_stand_in(text);
     }
 }

@@ -69,7 +69,7 @@ impl Prepared<'_> {
             IsolationAnalysis::new(self.history, given.or(self.history.initial()).or(default))
         });
         match analysis {
-            Ok(analysis) => analysis.verdict(level, budget),
+            Ok(analysis) => analysis.judge(level, budget),
             Err(Unsupported(detail)) => {
                 Verdict::Unknown(Cause { kind: CauseKind::Unsupported, detail: detail.clone() })
             }

@@ -5,14 +5,13 @@ use crate::generate::{self, Random, Shape, Use};
 use crate::weak::untimed;
 use crate::{oracle, sized};
 use causet_checkers::budget::Shrink;
-use causet_checkers::explain::Conclusion;
 use causet_checkers::history::Recording;
 use causet_checkers::history::{Complete, Completion, History, HistoryBuilder, OPEN, Operation, Status, Value};
 use causet_checkers::models::{
     AppendLog, Bank, Call, CasRegister, Consensus, Counter, Etcd, FifoQueue, Kv, Lease, Model, Mutex, Options,
     Register, Set, Stack, Unsupported, VersionedKv,
 };
-use causet_checkers::verdict::{Counterexample, Verdict};
+use causet_checkers::verdict::{Conclusion, Counterexample, Verdict};
 use causet_checkers::{CustomModel, Query, check};
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -38,7 +37,7 @@ impl Concluded {
     fn with_verdict(history: History, verdict: Verdict) -> Option<Self> {
         let Verdict::Violated(mut examples) = verdict else { return None };
         let example = examples.remove(0);
-        let conclusion = Conclusion::among(&example.steps()).unwrap();
+        let conclusion = example.conclusion.clone().unwrap();
         let line = conclusion.line(&example.partition, |_| None);
         let Conclusion { anomaly, operation: from, other: to, .. } = conclusion;
         Some(Self { history, example, anomaly, line, from, to })

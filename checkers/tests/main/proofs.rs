@@ -3,10 +3,9 @@
 use crate::agree::{NIL, SHAPES, answers, calls, int, or_nil, pair, values};
 use crate::generate::{self, Random, Shape, Use};
 use crate::{oracle, sized};
-use causet_checkers::explain::Conclusion;
 use causet_checkers::history::{Complete, Completion, History, HistoryBuilder, OPEN, Operation, Status, Value};
 use causet_checkers::models::{Call, CasRegister, Counter, FifoQueue, Model, Register, Stack, Unsupported};
-use causet_checkers::verdict::{Counterexample, Verdict};
+use causet_checkers::verdict::{Conclusion, Counterexample, Verdict};
 use causet_checkers::{Query, prepare};
 
 /// A queue that delivers in any order.
@@ -37,7 +36,7 @@ impl Model for Bag {
 }
 
 fn counterexample(history: &History, query: &Query<'_>) -> Option<Counterexample> {
-    match prepare(history, query).unwrap().for_report().check(query.property).unwrap().verdict {
+    match prepare(history, query).unwrap().check(query.property).unwrap().verdict {
         Verdict::Violated(mut examples) => examples.pop(),
         _ => None,
     }
@@ -104,10 +103,14 @@ fn assert_proofs<M: Model>(id: &str, model: &M, uses: &[Use], properties: &[&str
             proofs += 1;
         }
 
-        for list in steps("legal").filter(|_| property == "linearizable" && query.start_is_known) {
-            for result in list.text.trim_start_matches("for example ").replace(" or ", ", ").split(", ") {
+        let conclusion = example.conclusion.as_ref().unwrap();
+        let mut cited = conclusion.clauses.iter().filter_map(|clause| clause.operation).chain(conclusion.other);
+        assert!(cited.all(|index| example.operations.contains(&index)), "{}", case());
+
+        for list in conclusion.legal.iter().filter(|_| property == "linearizable" && query.start_is_known) {
+            for result in list.trim_start_matches("for example ").replace(" or ", ", ").split(", ") {
                 let result = if result == "null" { NIL } else { int(result.parse().unwrap()) };
-                assert!(is_legal(&history, model, list.from, &result), "{result} in {}", case());
+                assert!(is_legal(&history, model, conclusion.operation, &result), "{result} in {}", case());
             }
             lists += 1;
         }
@@ -174,7 +177,7 @@ fn a_read_from_the_past_has_a_name_however_reads_overlap() {
         let history = builder.finish();
         let Some(example) = counterexample(&history, &query) else { continue };
         assert_eq!(
-            Conclusion::among(&example.steps()).unwrap().anomaly,
+            example.conclusion.clone().unwrap().anomaly,
             "stale-read",
             "{example:#?}\n{:?}",
             history.operations()

@@ -6,7 +6,7 @@
 use crate::agree::{NIL, SHAPES, Use, answers, calls, cases, int, or_nil, puts_and_takes, values};
 use crate::generate::{self, Random};
 use crate::{oracle, sized};
-use causet_checkers::explain::{self, AnomalyName, Conclusion, StepView, Style};
+use causet_checkers::explain::{self, AnomalyName, Style};
 use causet_checkers::history::{Complete, Completion, History, HistoryBuilder, OPEN, Operation, Status, Value};
 use causet_checkers::models::{CasRegister, Counter, FifoQueue, Kv, Model};
 use causet_checkers::properties::{Standing, implies};
@@ -237,7 +237,7 @@ pub fn judge_legal_results(history: &History, property: &str, holds: &dyn Fn(&[A
         return false;
     };
     let (example, operations) = (&found[0], history.operations());
-    let conclusion = Conclusion::among(&example.steps()).unwrap();
+    let conclusion = example.conclusion.clone().unwrap();
     let blamed = conclusion.operation as usize;
     let listed = example.because.iter().find_map(|step| step.text.split_once("could have returned "));
     let listed = listed.map(|(_, list)| list.replace(" or ", ", "));
@@ -330,14 +330,6 @@ fn an_unwritten_element_of_a_set_is_named() {
     };
     let text = explain::text(&history, &found[0], Style::default());
     assert!(!text.contains("true") && text.contains('2'), "{text}");
-}
-
-#[test]
-fn the_position_of_a_read_precedes_its_legal_results() {
-    let text = "no-valid-order: get returned 1; it could have returned 2 or 3";
-    let steps = [StepView { kind: "anomaly", from: 0, to: None, text }];
-    let line = Conclusion::among(&steps).unwrap().line(&NIL, |_| Some("line 5".to_owned()));
-    assert!(line.ends_with("get returned 1 (line 5); it could have returned 2 or 3"), "{line}");
 }
 
 #[test]

@@ -43,7 +43,7 @@ use causet_report::{outcome, registry, statistics, units};
 use causet_traces::{calls, conditions, store, trace_context};
 use registry::Entry;
 use std::io;
-use store::{Drawing, Flames, LocatedEvent, OrderedEvent, SpanStore, StoreBuilder};
+use store::{Drawing, Flames, OrderedEvent, SpanStore, StoreBuilder};
 
 /// Every format, in the order in which recognition tries them.
 pub static ALL: &[Format] = &[
@@ -95,8 +95,6 @@ pub struct Format {
     pub concatenates: bool,
     /// What the format can write.
     pub writes: Writes,
-    /// Takes the place of [`Writes::Order`] if the spans of the events are known.
-    pub writes_located: Option<WriteLocated>,
     /// The parts of a trace that are lost when it is written, as a list for people. Empty if the format is lossless.
     pub loses: &'static [&'static str],
 }
@@ -138,7 +136,6 @@ pub enum Writes {
 
 type Recognize = fn(&[u8]) -> bool;
 type Read = fn(&mut Source, &mut Reading) -> io::Result<()>;
-type WriteLocated = fn(&mut dyn Iterator<Item = LocatedEvent<'_>>, &mut (dyn io::Write + Send)) -> io::Result<()>;
 type Write<T> = fn(&T, &mut (dyn io::Write + Send)) -> io::Result<()>;
 
 impl Format {
@@ -153,7 +150,6 @@ impl Format {
         has_sessions_in_files: false,
         concatenates: false,
         writes: Writes::Nothing,
-        writes_located: None,
         loses: &[],
     };
 

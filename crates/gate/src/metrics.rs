@@ -188,14 +188,14 @@ fn attribute(name: &str, key: &str, numbers: &Numbers, facts: &Facts) -> Measure
 fn findings(arguments: &[Node], all: &[Finding], lacks_spans: bool) -> Result<Measured, SyntaxError> {
     let rules: Vec<&str> = crate::detect::rules().collect();
     let counts: Box<dyn Fn(&Finding) -> bool> = match arguments {
-        [] => Box::new(|finding| !finding.is_informational()),
+        [] => Box::new(|finding| !finding.is_informational),
         [Node { kind: NodeKind::Text(text), at }] => {
             let severity = Severity::ALL.into_iter().find(|severity| severity.id() == text);
             match severity {
                 Some(severity) => Box::new(move |finding| finding.reaches(severity)),
                 None if **text == *Finding::FAULTY_SERVER => Box::new(move |finding| finding.rule == **text),
                 None if rules.contains(&&**text) => {
-                    Box::new(move |finding| finding.rule == **text && !finding.is_informational())
+                    Box::new(move |finding| finding.rule == **text && !finding.is_informational)
                 }
                 None => {
                     let known = Severity::ALL.iter().map(|severity| severity.id()).chain(rules.iter().copied());

@@ -204,7 +204,7 @@ fn judge_history(promise: &Promise, part: Result<History, String>, shrink: Shrin
             ..Query::default()
         };
         let outcome = causet_checkers::prepare(&history, &query)
-            .and_then(|prepared| prepared.for_report().check(query.property))
+            .and_then(|prepared| prepared.check(query.property))
             .map_err(|error| error.to_string())?;
         let about =
             Circumstances { partitions: outcome.partitions as u64, undecided: &outcome.unknown, ..about.clone() };

@@ -318,7 +318,7 @@ fn of_result<'a>(report: &Report, problem: Problem<'a>, result: &'a CheckResult)
             // An unknown result has a counterexample if a silent client excuses it.
             let excused = result.counterexamples.first();
             let mut why = reason(report, result);
-            why.extend(excused.map(|example| format!("; the counterexample: {}", example.conclusion().text)));
+            why.extend(excused.map(|example| format!("; the counterexample: {}", example.headline().text)));
 
             let case = Case { part_of: None, headline: headline(&why), why, ..part };
             match excused {
@@ -356,7 +356,7 @@ fn reason(report: &Report, result: &CheckResult) -> String {
 /// The case for one key that violates the property.
 fn of_example<'a>(result: &CheckResult, what: &str, part: Case<'a>, example: &'a Violation) -> Case<'a> {
     let key = example.partition.as_ref().map_or_else(String::new, |key| format!(", key {key}"));
-    let why = example.conclusion().text;
+    let why = example.headline().text;
     let proviso = if example.suspects_skew() { " only if the clocks agree; see --clock-uncertainty" } else { "" };
     let headline = format!("{why}; {what} is violated in {}{proviso}", result.input);
     with_example(Case { name: format!("{}{key}", part.name), headline, why, ..part }, example)
@@ -573,7 +573,7 @@ fn of_finding<'a>(report: &Report, problem: Problem<'a>, finding: &Finding) -> C
     let SpanRef { service, operation, .. } = span;
     let group = if rule == Finding::STRUCTURE { "changes" } else { "findings" };
     let mut facts = String::new();
-    for evidence in finding.evidence.iter().filter(|number| number.name != Finding::INFORMATIONAL) {
+    for evidence in &finding.evidence {
         put!(
             facts,
             "{}: {}",

@@ -49,7 +49,7 @@ pub(super) fn guarantees(report: &Report, result: &CheckResult) -> Option<String
     let examples =
         report.results.iter().filter(|other| is_limit(result, other)).flat_map(|other| &other.counterexamples);
     let examples = examples.filter(|example| example.is_of_transactions());
-    let mut anomalies: BTreeSet<String> = examples.map(|example| example.conclusion().anomaly).collect();
+    let mut anomalies: BTreeSet<String> = examples.map(|example| example.headline().anomaly).collect();
     anomalies.remove(AnomalyName::NoValidOrder.id());
 
     let anomalies = Vec::from_iter(anomalies).join(" and ");

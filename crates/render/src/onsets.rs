@@ -43,7 +43,7 @@ pub struct Onset {
 impl Onset {
     /// `None` for a violation without a key, or without recorded times.
     pub fn of(result: &CheckResult, violation: &Violation) -> Option<Self> {
-        let needed = violation.operations.iter().filter(|operation| !violation.is_context(operation));
+        let needed = violation.operations.iter().filter(|operation| !operation.is_context);
         let is_wrong = |operation: &&ViolatingOperation| Some(operation.index) == violation.failed_at;
         let wrong = needed.clone().find(is_wrong).or_else(|| needed.clone().max_by_key(|operation| operation.call))?;
 
@@ -52,7 +52,7 @@ impl Onset {
         Some(Self {
             input: result.input.clone(),
             key: violation.partition.as_ref()?.to_string(),
-            anomaly: violation.conclusion().anomaly,
+            anomaly: violation.headline().anomaly,
             from_ns: u64::try_from(earlier_calls.max().unwrap_or(call)).ok()?,
             until_ns: u64::try_from(wrong.return_ns.unwrap_or(call)).ok()?,
         })

@@ -242,7 +242,7 @@ pub(crate) fn verdict(report: &Report, cause: &RootCause) -> String {
 pub(crate) fn name(cause: &RootCause) -> String {
     match (&cause.connection, &cause.instance) {
         _ if let Some(host) = &cause.host => format!("host {host}"),
-        (_, Some(zone)) if cause.is_zone() => zone.clone(),
+        (_, Some(zone)) if cause.is_zone => zone.clone(),
         (Some(other), None) => format!("the connection between {} and {other}", cause.service),
         (Some(other), Some(instance)) => format!("the connection between {instance} and {other}"),
         (None, Some(instance)) => format!("{} on {instance}", service(cause)),

@@ -34,7 +34,7 @@ pub(crate) fn timeline(example: &Violation, width: usize) -> String {
             let from = moments[&operation.call] * step;
             let to = operation.ret.map_or(moments.len() * step, |ret| moments[&ret] * step);
             let mark = if Some(operation.index) == example.failed_at { " ✗" } else { "" };
-            let bar = bar(operation, if example.is_context(operation) { "┄" } else { "─" }, to - from + 1) + mark;
+            let bar = bar(operation, if operation.is_context { "┄" } else { "─" }, to - from + 1) + mark;
             let used = line.chars().count();
             if used > from {
                 // Concurrent operations of one process get separate lines.
@@ -66,7 +66,7 @@ pub(super) fn sources(example: &Violation, limit: usize) -> Vec<String> {
 
         // One line of OTLP has many spans.
         let span = operation.span_id.as_ref().map(|id| format!(", span {id}")).unwrap_or_default();
-        let role = if example.is_context(operation) { "  (context)" } else { "" };
+        let role = if operation.is_context { "  (context)" } else { "" };
         lines.push(format!("{place}{span}  {}{role}", label(operation)));
     }
 

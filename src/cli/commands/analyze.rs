@@ -45,7 +45,9 @@ pub(in crate::cli) struct Arguments {
 
 impl Arguments {
     pub(super) fn context(&self, context: &Context) -> Result<Context, String> {
-        self.configuration.reading(context)?.with_conditions(&self.filters.conditions)
+        let context = self.configuration.reading(context)?;
+        self.filters.filter(None).parse_conditions()?;
+        Ok(context)
     }
 
     /// How many traces `--limit` asks the text to list. Other reports keep the slowest few, for the programs that read them.

@@ -55,11 +55,8 @@ pub(in crate::cli) fn run(args: &Arguments, global: &Global) -> Result<u8, Strin
     let inputs = args.inputs.inputs(pipeline::key_mode(args.key))?;
     limits::within(global, limits::stopped, |context| {
         let mut filter = args.filters.filter(None);
-        let context = args
-            .configuration
-            .reading(context)?
-            .with_conditions(&args.filters.conditions)?
-            .searching(&mut filter, &inputs.paths);
+        let context = args.configuration.reading(context)?.searching(&mut filter, &inputs.paths);
+        filter.parse_conditions()?;
         convert(args, (&inputs, &filter), &targets, &context).map_err(|message| context.privacy().text(&message))
     })
 }
@@ -103,9 +100,9 @@ fn convert(
         return Ok(with_losses(code, "the output", logs > 0, (args, &data)));
     }
     let (read, has_spans) = (data.spans.traces().len(), !data.spans.has_empty_inputs());
-    if !filter.is_empty() || !context.conditions().is_empty() {
+    if !filter.is_empty() {
         data.check_filterable()?;
-        let selected = context.selected_traces(&data.spans)?;
+        let selected = filter.selected_traces(&data.spans, context)?;
         data.spans = filter.whole_traces(&data.spans, context.routes(), |id| selected.contains(id))?;
         context.note(&format!("the filters select {} of {read} traces", data.spans.traces().len()));
     }

@@ -93,11 +93,8 @@ pub(in crate::cli) fn run(args: &Arguments, global: &Global) -> Result<u8, Strin
     let (mut options, groups) = (args.options()?, args.groups()?);
     limits::report("diff", &args.reporting, global, |context, known| {
         let inputs = args.inputs.inputs(KeyMode::Auto)?;
-        let context = &args
-            .configuration
-            .reading(context)?
-            .with_conditions(&args.filters.conditions)?
-            .searching(&mut options.filter, &inputs.paths);
+        let context = &args.configuration.reading(context)?.searching(&mut options.filter, &inputs.paths);
+        options.filter.parse_conditions()?;
         let head = Inputs { paths: groups[groups.len() - 1].to_vec(), ..inputs };
         let base = groups[..groups.len() - 1].concat();
         if args.by_test {

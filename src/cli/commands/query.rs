@@ -85,11 +85,18 @@ pub(in crate::cli) fn run(args: &Arguments, global: &Global) -> Result<u8, Strin
     let lists_traces = args.traces || is_of_traces && !has_groups;
 
     let mut options = QueryOptions {
-        conditions,
         by: fields(&args.by),
         sums: fields(&args.sum),
         percentiles: fields(&args.percentiles),
-        filter: Filter { trace: trace_id, services: service, operations: operation, since, until, reference: None },
+        filter: Filter {
+            trace: trace_id,
+            services: service,
+            operations: operation,
+            conditions,
+            since,
+            until,
+            reference: None,
+        },
         limit: args.reporting.limit.or(lists_traces.then_some(LISTED_TRACES)).filter(|limit| *limit > 0),
         traces: lists_traces.then(TraceOrder::default),
         sort: args.sort.clone(),

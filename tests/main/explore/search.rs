@@ -45,7 +45,7 @@ fn a_list_is_the_beginning_of_all_matching_traces_however_they_are_read() {
         let expected: Vec<String> = matching[..25].iter().map(|trace| format!("{:032x}", trace[0].trace)).collect();
 
         let mut options = QueryOptions::default();
-        options.conditions.push(TENANT.to_owned());
+        options.filter.conditions.push(TENANT.to_owned());
         options.traces = Some(order);
         options.limit = Some(25);
 
@@ -135,21 +135,22 @@ fn partitions_select_the_same_although_most_lack_the_name() {
     spans.push(Sketch::new(5000, "rare", spans[1].start, spans[1].end).below(&spans[1]));
     let desk = recorded(&spans);
     let (inputs, spill) = (inputs(&desk, "spans.jsonl"), (TINY, &*desk));
-    let context = Context::default().with_conditions(&["operation == 'rare' or duration > 600ms".to_owned()]).unwrap();
+    let context = Context::default();
+    let filter = Filter { conditions: vec!["operation == 'rare' or duration > 600ms".to_owned()], ..Filter::default() };
 
-    let options = AnalyzeOptions::default();
+    let options = AnalyzeOptions { filter: filter.clone(), ..AnalyzeOptions::default() };
     let in_memory = pipeline::analyze_paths(&inputs, &[], &options, &|_| {}, &context).unwrap();
     let in_parts = pipeline::analyze_in_partitions(&options, (&inputs, &[]), spill, &context).unwrap().unwrap();
     assert_eq!(in_memory.analysis.spans(), 23);
     assert_eq!(in_parts.filtered, in_memory.filtered);
 
-    let compared = pipeline::diff_in_partitions((&inputs, &inputs.paths), &DiffOptions::default(), spill, &context);
+    let options = DiffOptions { filter: filter.clone(), ..DiffOptions::default() };
+    let compared = pipeline::diff_in_partitions((&inputs, &inputs.paths), &options, spill, &context);
     let filtered = compared.unwrap().unwrap().filtered.unwrap();
     assert_eq!((filtered.matching.spans, filtered.reference.spans), (23, 23));
 
     let targets = [(causet_formats::by_id("otlp-json").unwrap(), None)];
-    let converted =
-        pipeline::convert_in_pieces((&inputs, &Filter::default()), &targets, &mut Vec::new(), spill, &context);
+    let converted = pipeline::convert_in_pieces((&inputs, &filter), &targets, &mut Vec::new(), spill, &context);
     assert_eq!(converted.unwrap().unwrap().written_spans, 23);
 }
 

@@ -36,13 +36,14 @@ fn searches_find_the_same_traces_in_any_format() {
     for line in std::fs::read_to_string("testdata/field/browse/searches.txt").unwrap().lines() {
         let (traces, search) = line.split_once(' ').unwrap();
         for path in [THROWN, desk.join("spans.parquet").to_str().unwrap()] {
-            let report = query(path, |options| options.conditions.push(search.to_owned())).unwrap();
+            let report = query(path, |options| options.filter.conditions.push(search.to_owned())).unwrap();
             assert_eq!(report.filtered.as_ref().unwrap().matching.traces.to_string(), traces, "{search} in {path}");
         }
 
         // While it is typed, each beginning is a search or a mistake.
         for (at, _) in search.char_indices() {
-            let parsed = Context::default().with_conditions(&[search[..at].to_owned()]);
+            let parsed =
+                pipeline::Filter { conditions: vec![search[..at].to_owned()], ..Default::default() }.parse_conditions();
             assert!(parsed.err().is_none_or(|message| message.contains("column")), "{search}");
         }
     }
@@ -119,7 +120,7 @@ fn a_printed_period_includes_its_last_second() {
     let rows = |condition: &str| {
         let report = query(THROWN, |options| {
             options.by.push("time(1s)".to_owned());
-            options.conditions.push(condition.to_owned());
+            options.filter.conditions.push(condition.to_owned());
         });
         report.unwrap().rows.unwrap().len()
     };
@@ -144,8 +145,9 @@ fn the_cause_of_a_selection_is_no_finding() {
 #[test]
 fn a_selection_keeps_its_cause_in_partitions() {
     let desk = Desk::new();
-    let context = Context::default().with_conditions(&[">400ms".to_owned()]).unwrap();
-    let options = AnalyzeOptions { search: true, ..AnalyzeOptions::default() };
+    let context = Context::default();
+    let mut options = AnalyzeOptions { search: true, ..AnalyzeOptions::default() };
+    options.filter.conditions.push(">400ms".to_owned());
     let scale = Scale { sample_spans: Scale::of(&context).sample_spans, fitting_spans: 500, ..TINY };
 
     let report = pipeline::analyze_in_partitions(&options, (&Inputs::new([ONE_SLOW]), &[]), (scale, &desk), &context);

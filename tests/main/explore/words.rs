@@ -11,7 +11,7 @@ use std::collections::BTreeSet;
 fn found(desk: &Desk, search: &str) -> u64 {
     let [in_json, in_parquet] = ["spans.jsonl", "spans.parquet"].map(|file| {
         let (mut options, context) = (QueryOptions::default(), Context::default());
-        options.conditions.push(search.to_owned());
+        options.filter.conditions.push(search.to_owned());
         let inputs = Inputs::new([desk.join(file).display().to_string()]);
         let report = pipeline::query_inputs(&inputs, &options, Scale::of(&context), &|_| {}, &context);
         report.unwrap().filtered.as_ref().unwrap().matching.spans
@@ -140,7 +140,7 @@ fn each_value_that_a_trace_shows_finds_that_trace() {
     let inputs = Inputs::new([desk.join("trace.jsonl").display().to_string()]);
     for value in values {
         let mut options = QueryOptions::default();
-        options.conditions.push(format!("\"{value}\""));
+        options.filter.conditions.push(format!("\"{value}\""));
         let report = pipeline::query_inputs(&inputs, &options, Scale::of(&context), &|_| {}, &context).unwrap();
         assert_eq!(report.filtered.as_ref().unwrap().matching.traces, 1, "{value}");
     }

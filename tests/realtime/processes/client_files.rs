@@ -237,15 +237,21 @@ fn a_run_says_what_the_client_has_left_untested() {
         "model = 'counter'{GENERATOR}        yield 'read', None, None
 prepare = lambda _, op: op.function == 'read' and op.fail()"
     );
-    let unrelated = "workload = 'bank'\nmodel = 'Account'\nproperties = [('timeout', 5)]";
 
-    for (more, code, expected) in [
-        (forgetful, 3, "did not show all acknowledged writes"),
-        (&skipping, 3, "has skipped every `read`"),
-        (unrelated, 0, "ignored the client's `model` and `properties`"),
-    ] {
+    for (more, code, expected) in
+        [(forgetful, 3, "did not show all acknowledged writes"), (&skipping, 3, "has skipped every `read`")]
+    {
         let Some(project) = project(IDLE_NODES, "objects.py", more) else { return };
         let [mut short, mut full] = brief(&project, "");
         finish_early(&mut short, &mut full, code, expected);
+    }
+}
+
+#[test]
+fn an_unknown_id_in_a_client_is_an_error() {
+    for declaration in ["workload = 'nonesuch'", "model = 'nonesuch'", "properties = ['nonesuch']"] {
+        let Some(project) = project(IDLE_NODES, "objects.py", declaration) else { return };
+        let [mut short, _] = brief(&project, "");
+        short.ran().exits(2).says("nonesuch");
     }
 }

@@ -12,12 +12,12 @@ mod set;
 
 use super::{Decide, Object, PropertyEntry, Subject, TimeUse, implies};
 use crate::budget::Budget;
-use crate::explain::{AnomalyName, Conclusion, Sentence, brief, words};
+use crate::explain::{AnomalyName, Sentence, brief, words};
 use crate::history::{History, Operation, Status, Value};
 use crate::isolation::{Anomaly, Level};
 use crate::models::{Bank, Counter, FifoQueue, Kafka, Set, UnorderedQueue};
 use crate::order::Sort;
-use crate::verdict::{Because, Cause, CauseKind, Counterexample, Verdict, Witness};
+use crate::verdict::{Because, Cause, CauseKind, Conclusion, Counterexample, Verdict, Witness};
 use counter::Bounds;
 use std::collections::BTreeMap;
 
@@ -123,7 +123,7 @@ impl Breach {
         {
             let Because { kind, from, ref text, .. } = example.because[0];
             let conclusion = Conclusion::new(AnomalyName::with_id(kind), from, None, Sentence::about(from, text));
-            example.because.extend(Conclusion { legal, ..conclusion }.parts());
+            example.conclusion = Some(Conclusion { legal, ..conclusion });
         }
         self
     }

@@ -177,6 +177,7 @@ impl Partition<'_> {
             because,
             states: scene.states(table),
             engine,
+            conclusion: None,
         }
         .limited(is_limited)
     }

@@ -1,10 +1,10 @@
 //! Shows the write that a wrong result contradicts. The shortest proof often has only a read that saw it.
 
 use super::{Violated, reads};
-use crate::explain::{Conclusion, words};
+use crate::explain::words;
 use crate::history::History;
 use crate::properties::linearizability::SHOWN;
-use crate::verdict::Because;
+use crate::verdict::{Because, Conclusion};
 
 /// The steps that add that write to the counterexample; none if it is shown already.
 pub(super) fn of_contradicted_write(object: &Violated<'_>, conclusion: &Conclusion) -> Vec<Because> {

@@ -8,8 +8,9 @@
 //! | lost write | the collection was empty after an acknowledged insertion, whose value no operation can have removed |
 
 use super::{Violated, short};
-use crate::explain::{AnomalyName, Conclusion, Sentence};
+use crate::explain::{AnomalyName, Sentence};
 use crate::history::Value;
+use crate::verdict::Conclusion;
 use std::collections::BTreeMap;
 
 /// The operations on one value.

@@ -12,13 +12,14 @@
 
 use super::legal::MAX_STEPS;
 use super::{Violated, reads, updates};
-use crate::explain::{AnomalyName, Conclusion};
+use crate::explain::AnomalyName;
 use crate::history::Value;
 use crate::isolation::LevelScope;
 use crate::models::Access;
 use crate::order::Sort;
 use crate::query::Prepared;
 use crate::query::transactions::level_of;
+use crate::verdict::Conclusion;
 use std::cmp::Reverse;
 
 /// Each read that is tried costs a search.

@@ -1,8 +1,9 @@
 //! Two lock holders: when an acquisition returned, another process had acquired the lock more often than it had begun to release it.
 
 use super::Violated;
-use crate::explain::{AnomalyName, Conclusion, Sentence};
+use crate::explain::{AnomalyName, Sentence};
 use crate::properties::TimeUse;
+use crate::verdict::Conclusion;
 use std::collections::BTreeMap;
 
 /// What one process had done by then.

@@ -30,14 +30,14 @@ use super::Prepared;
 use super::clocks::duration;
 use super::redis::ATOMIC;
 use crate::budget::Stop;
-use crate::explain::{AnomalyName, Conclusion, Sentence, StepView, brief, concluding_step, shorten, words};
+use crate::explain::{AnomalyName, Sentence, brief, concluding_step, shorten, words};
 use crate::history::{History, Status, Value};
 use crate::models::redis::RedisString;
 use crate::models::{AnyModel, Options, UnorderedQueue};
 use crate::order::Sort;
 use crate::properties::linearizability::{TIED_KEYS, refusal};
 use crate::properties::{PropertyEntry, TimeUse};
-use crate::verdict::Counterexample;
+use crate::verdict::{Because, Clause, Conclusion, Counterexample};
 use legal::LegalResults;
 use std::cell::Cell;
 use std::cmp::Reverse;
@@ -74,7 +74,7 @@ struct Violated<'a> {
 }
 
 impl Prepared<'_> {
-    /// Adds the conclusion to the steps of one of so many violations.
+    /// Adds the conclusion to one of so many violations.
     pub(super) fn add_conclusion(
         &self,
         property: &'static PropertyEntry,
@@ -99,8 +99,8 @@ impl Prepared<'_> {
             passes: Cell::new(0),
             stop: &self.query.budget.stop,
         };
-        let Some(position) = concluding_step(&example.steps()) else { return };
-        let stated = object.stated_in(position);
+        let Some(position) = concluding_step(&example.step_kinds()) else { return };
+        let Some(stated) = example.stated_conclusion(self.history, |index| object.only_reads(index)) else { return };
         let has_name = stated.name() != AnomalyName::NoValidOrder;
 
         let is_final = is_final(self.history, example.because[position].kind, has_name);
@@ -131,19 +131,37 @@ impl Prepared<'_> {
         }
 
         if let Some(loss) = example.because[position + 1..].iter().find(|step| step.kind == "lost") {
-            conclusion.sentence = conclusion.sentence.cite(loss.from, format!("; {}", loss.text));
+            conclusion.clauses.push(Clause { text: format!("; {}", loss.text), operation: Some(loss.from) });
         }
 
         example.because.extend(context.into_iter().flatten());
         if is_defined {
-            example.because.retain(|step| step.kind != "anomaly" && !Conclusion::is_part(step.kind));
+            example.because.retain(|step| step.kind != "anomaly");
             example.because.extend(former_mark.flatten());
-            example.because.extend(conclusion.steps());
+            example.because.push(conclusion.step());
         } else {
             example.because[position].text += &conclusion.legal_results();
-            example.because.retain(|step| !Conclusion::is_part(step.kind));
-            example.because.extend(conclusion.parts());
         }
+        example.conclusion = Some(conclusion);
+    }
+}
+
+impl Counterexample {
+    /// The conclusion of the method that found the violation: its own, or else its concluding step. `only_reads` says whether
+    /// an operation is a read.
+    pub(crate) fn stated_conclusion(&self, history: &History, only_reads: impl Fn(u32) -> bool) -> Option<Conclusion> {
+        if self.conclusion.is_some() {
+            return self.conclusion.clone();
+        }
+
+        let Because { kind, from, to, ref text } = self.because[concluding_step(&self.step_kinds())?];
+        let [claim, _] = refusal(history, from, kind == "refused" && only_reads(from));
+        let sentence = match text.strip_prefix(&claim).filter(|_| kind == "refused") {
+            Some(objection) => Sentence::about(from, claim).say(objection),
+            // Without a failed operation, no line is more to blame than the others.
+            None => Sentence::about(self.failed_at.and(Some(from)), text),
+        };
+        Some(Conclusion::new(AnomalyName::of_step(kind).unwrap_or(AnomalyName::NoValidOrder), from, to, sentence))
     }
 }
 
@@ -159,21 +177,6 @@ fn is_final(history: &History, kind: &str, has_name: bool) -> bool {
 }
 
 impl Violated<'_> {
-    /// The conclusion of the method that found the violation. `position` is that of its concluding step.
-    fn stated_in(&self, position: usize) -> Conclusion {
-        let steps = self.example.steps();
-        Conclusion::from_parts(&steps).unwrap_or_else(|| {
-            let StepView { kind, from, to, text } = steps[position];
-            let [claim, _] = refusal(self.history, from, kind == "refused" && self.only_reads(from));
-            let sentence = match text.strip_prefix(&claim).filter(|_| kind == "refused") {
-                Some(objection) => Sentence::about(from, claim).say(objection),
-                // Without a failed operation, no line is more to blame than the others.
-                None => Sentence::about(self.example.failed_at.and(Some(from)), text),
-            };
-            Conclusion::new(AnomalyName::of_step(kind).unwrap_or(AnomalyName::NoValidOrder), from, to, sentence)
-        })
-    }
-
     /// The first suspect that meets the definition of an anomaly for this family of models.
     fn occurrence(&self, family: &str) -> Option<Conclusion> {
         let definition = match family {

@@ -10,9 +10,10 @@
 //! | aborted read | the same, but a failed operation would have written it |
 
 use super::{Violated, short};
-use crate::explain::{AnomalyName, Conclusion};
+use crate::explain::AnomalyName;
 use crate::history::Value;
 use crate::models::Access;
+use crate::verdict::Conclusion;
 use std::collections::BTreeSet;
 
 /// What a read saw in one place.

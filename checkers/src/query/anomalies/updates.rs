@@ -2,9 +2,10 @@
 //! Or one succeeded although another write had replaced what it expected.
 
 use super::{Violated, short};
-use crate::explain::{AnomalyName, Conclusion, Sentence};
+use crate::explain::{AnomalyName, Sentence};
 use crate::history::Value;
 use crate::models::{Access, VersionedKv};
+use crate::verdict::Conclusion;
 
 pub(super) fn lost_update(object: &Violated<'_>, write: u32) -> Option<Conclusion> {
     let expected = replaced_by(object, write)?;

@@ -3,9 +3,8 @@
 use super::axioms;
 use super::generate::history;
 use super::oracle::{End, Step, Txn};
-use causet_checkers::explain::Conclusion;
 use causet_checkers::isolation::{IsolationAnalysis, LEVELS, Level};
-use causet_checkers::verdict::{Counterexample, Verdict};
+use causet_checkers::verdict::{Conclusion, Counterexample, Verdict};
 use causet_checkers::{Query, prepare};
 
 const KEYS: [&str; 4] = ["x", "y", "z", "t"];
@@ -80,14 +79,14 @@ const LONG_FORK: [&str; 4] = ["b @2-9: w x 11", "c @2-9: w y 21", "d @2-9: r x 1
 fn counterexample(lines: &[&str], property: &str) -> Counterexample {
     let history = history(&Vec::from_iter(lines.iter().copied().map(transaction)), |_| false);
     let query = Query { property, ..Query::default() };
-    match prepare(&history, &query).unwrap().for_report().check(property).unwrap().verdict {
+    match prepare(&history, &query).unwrap().check(property).unwrap().verdict {
         Verdict::Violated(mut examples) => examples.remove(0),
         verdict => panic!("{property}: {verdict:?}"),
     }
 }
 
 fn anomaly(example: &Counterexample) -> String {
-    Conclusion::among(&example.steps()).unwrap().anomaly
+    example.conclusion.clone().unwrap().anomaly
 }
 
 #[test]

@@ -197,7 +197,7 @@ fn count_slower(steps: &[Step<'_>]) -> usize {
 impl GeneralSlowdown {
     /// Whether a cause shows in the spans why everything is slower: more requests, or one bad host.
     pub fn is_explained_by(cause: &RootCause) -> bool {
-        cause.host.is_some() || cause.is_zone() || cause.fault.as_deref() == Some("load")
+        cause.host.is_some() || cause.is_zone || cause.fault.as_deref() == Some("load")
     }
 
     /// Takes the blame for durations off calls and services. Errors and numbers of calls keep their severity.

@@ -17,11 +17,6 @@ pub(super) fn evidence(name: &str, value: f64, unit: &str) -> Evidence {
     Evidence { name: name.to_owned(), value, baseline: None, unit: unit.to_owned() }
 }
 
-/// The mark of a finding that fails a job only if the settings give it a severity.
-pub(super) fn informational() -> Evidence {
-    evidence(crate::outcome::Finding::INFORMATIONAL, 1.0, "")
-}
-
 /// `1 of 3 calls`, `1 of 1 call`.
 pub(super) fn some_of(part: u64, all: u64, noun: &str) -> String {
     format!("{} of {}", crate::units::show_count(part), counted(all, noun))

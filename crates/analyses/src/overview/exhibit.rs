@@ -65,9 +65,7 @@ pub fn exhibit_traces(
     for ((trace, reason), traces, bytes) in named.chain(others) {
         let has_room = exhibits.traces.len() < traces && copier.bytes < bytes;
         if has_room && known.insert(format!("{:032x}", store.traces()[trace])) {
-            let mut statuses = String::new();
-            let shown = copier.trace(trace, &mut exhibits.resources, &mut statuses);
-            glance.statuses.insert(shown.id.clone(), statuses);
+            let shown = copier.trace(trace, &mut exhibits.resources);
             glance.requests.extend(copier.request(trace).map(|heading| (shown.id.clone(), heading)));
             exhibits.traces.push(ShownTrace { reason, ..shown });
         }
@@ -167,7 +165,7 @@ impl Copier<'_> {
         Some([self.text(handler.service_text()), self.text(&title)])
     }
 
-    fn trace(&mut self, trace: usize, resources: &mut Vec<Pairs>, statuses: &mut String) -> ShownTrace {
+    fn trace(&mut self, trace: usize, resources: &mut Vec<Pairs>) -> ShownTrace {
         let (store, family) = (self.store, self.family);
         let linked = LinkedTrace::new(store, family, trace, SPANS, &mut foldhash::HashSet::default());
         let all = &linked.spans;
@@ -204,7 +202,6 @@ impl Copier<'_> {
             }
             by_start(&mut children);
             todo.extend(children);
-            statuses.push_str(&store.span(at).status().id()[..1]);
             self.bytes += size(&span);
             spans.push(ShownSpan {
                 depth,
@@ -255,6 +252,7 @@ impl Copier<'_> {
             name: self.text(span.name_text()),
             title: (!work.is_empty()).then(|| self.text(&CallChange::title_of(span.name_text(), work))),
             kind: span.kind().id(),
+            status: span.status().id(),
             start: (span.start() > 0).then(|| since(span.start())),
             duration: (span.end() > 0).then(|| span.duration()),
             own: self.selves[span.index()],

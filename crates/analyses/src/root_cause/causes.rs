@@ -12,7 +12,7 @@ use super::significance::{MIN_REQUESTS, Test};
 use super::suspect::{Facts, Suspect};
 use super::{MAX_CAUSES, confidence, score};
 use crate::change::{HIGH_SLOWDOWN, MAX_WEIGHT, Slowdown};
-use crate::outcome::{Confidence, RootCause};
+use crate::outcome::Confidence;
 use causet_checkers::order::Sort;
 use std::collections::BTreeMap;
 
@@ -161,7 +161,7 @@ fn blame_hosts<'a>(contrast: Contrast<'a>, proven: &[Suspect<'a>], causes: &mut 
 
         let residents = host.clues.iter().map(|clue| clue.service.to_owned()).collect();
         let cause = Cause {
-            instance: Some([if host.column == Column::Zone { RootCause::ZONE } else { "" }, host.name].concat()),
+            instance: Some([if host.column == Column::Zone { "zone " } else { "" }, host.name].concat()),
             location: Some(Location { column: host.column, name: host.name.to_owned(), residents }),
             confidence: confidence::of_host(contrast, &host.clues, proven),
             facts,

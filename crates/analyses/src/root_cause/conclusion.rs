@@ -213,7 +213,6 @@ impl<'a> Conclusion<'a> {
         }
         analysis.findings.extend(causes.iter().filter_map(finding::finding).chain(self.passing));
         analysis.root_causes = finding::reported(&causes);
-        analysis.quotations = causes.iter().flat_map(Cause::quotations).collect();
         analysis.affected = causes.first().and_then(|first| {
             Some(crate::outcome::AffectedTraces { impact: first.impact.clone()?, ids: first.affected.clone() })
         });

@@ -1,5 +1,6 @@
 //! The edge: fills the report's types from causes. A likely cause is also a finding, so that headlines and `--fail-on` see it.
 
+use super::calls::parties::Column;
 use super::cause::{Cause, FailureCounts, Passing, Remark, Story};
 use super::clue::Change;
 use super::measures::point::Point;
@@ -62,7 +63,6 @@ fn of_cause(rule: &str, cause: &Cause<'_>, title: &str) -> Finding {
         slowdown => slowdown.shift().map_or(0, |shift| shift.calls.counts[1]),
     };
 
-    let quotations = cause.quotations();
     let cause = root_cause(cause);
     let place = cause.instance.as_ref().map_or_else(String::new, |instance| format!("on {instance}, "));
     let first = cause.exemplars.first().cloned().unwrap_or_default();
@@ -70,9 +70,9 @@ fn of_cause(rule: &str, cause: &Cause<'_>, title: &str) -> Finding {
         rule: rule.to_owned(),
         severity: Severity::Low,
         title: format!("{place}{title}"),
-        quotations,
         count,
         fingerprint: cause.fingerprint(rule),
+        quotations: cause.quotations,
         instance: cause.instance,
         fault: cause.fault,
         span: SpanRef { service: cause.service, operation: cause.operation.unwrap_or_default(), ..first },
@@ -96,12 +96,14 @@ fn root_cause(cause: &Cause<'_>) -> RootCause {
         service: cause.service.clone(),
         operation: cause.operation.clone(),
         instance: cause.instance.clone(),
+        is_zone: cause.location.as_ref().is_some_and(|location| location.column == Column::Zone),
         connection: cause.connection.clone(),
         host: cause.host().cloned(),
         score: cause.facts.rounded_score(),
         confidence: cause.confidence,
         fault: Some(fault(&cause.story).to_owned()),
         reason: sentence(cause),
+        quotations: cause.quotations(),
         onset_ns: cause.onset_ns,
         impact: cause.impact.clone(),
         waiting: cause.waiting.clone(),

@@ -102,7 +102,6 @@ impl Analyst {
             }
             self.findings.insert(finding.fingerprint.clone(), (finding.severity.max(known.unwrap_or_default()), now));
         }
-        news.analysis.quotations.clone_from(&report.analysis.quotations);
         for cause in likely(report) {
             // A server of a cluster keeps its name, and the fault of another one is news.
             let server = report.analysis.fault_of(cause).and_then(|fault| fault.instance.as_ref());

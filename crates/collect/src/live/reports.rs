@@ -21,7 +21,7 @@ pub(super) struct Reports(pub CheckOptions);
 pub(super) fn why_unknown(result: &CheckResult) -> String {
     let cause = result.cause.as_ref().map_or("unknown", |cause| &cause.detail);
     match result.counterexamples.iter().find(|example| !example.suspects_skew()) {
-        Some(example) => format!("{cause}{BEFORE_COUNTEREXAMPLE}{}", example.conclusion().text),
+        Some(example) => format!("{cause}{BEFORE_COUNTEREXAMPLE}{}", example.headline().text),
         None => cause.to_owned(),
     }
 }

@@ -1,36 +1,22 @@
 //! `causal-jsonl`: the causal order as JSON lines, one event per line. Output only.
 
-use crate::store::{EventName, LocatedEvent, OrderedEvent};
+use crate::store::{EventName, OrderedEvent};
 use crate::{Format, Writes};
 use serde_json::{Map, Value, json};
 use std::io::{self, Write};
 
-pub(crate) const FORMAT: Format = Format {
-    writes_located: Some(write_located),
-    ..Format::output("causal-jsonl", include_str!("../docs/causal-jsonl.md"), Writes::Order(write_order))
-};
+pub(crate) const FORMAT: Format =
+    Format::output("causal-jsonl", include_str!("../docs/causal-jsonl.md"), Writes::Order(write_order));
 
 fn write_order(rows: &mut dyn Iterator<Item = OrderedEvent<'_>>, to: &mut (dyn Write + Send)) -> io::Result<()> {
     for row in rows {
-        write_line(&clocks(row), to)?;
+        serde_json::to_writer(&mut *to, &line(row))?;
+        to.write_all(b"\n")?;
     }
     Ok(())
 }
 
-fn write_located(rows: &mut dyn Iterator<Item = LocatedEvent<'_>>, to: &mut (dyn Write + Send)) -> io::Result<()> {
-    for LocatedEvent { mut event, span } in rows {
-        let text = std::mem::take(&mut event.text);
-        let mut line = clocks(event);
-        line["trace_id"] = format!("{:032x}", span.trace_id()).into();
-        line["span_id"] = format!("{:016x}", span.id()).into();
-        line["name"] = span.name_text().into();
-        line["text"] = text.into();
-        write_line(&line, to)?;
-    }
-    Ok(())
-}
-
-fn clocks(row: OrderedEvent<'_>) -> Value {
+fn line(row: OrderedEvent<'_>) -> Value {
     let event = match row.name {
         EventName::Number(number) => json!(number),
         EventName::Text(text) => json!(text),
@@ -43,10 +29,10 @@ fn clocks(row: OrderedEvent<'_>) -> Value {
     if !row.complete {
         line["complete"] = json!(false);
     }
-    line
-}
 
-fn write_line(line: &Value, to: &mut (dyn Write + Send)) -> io::Result<()> {
-    serde_json::to_writer(&mut *to, line)?;
-    to.write_all(b"\n")
+    line["trace_id"] = format!("{:032x}", row.span.trace_id()).into();
+    line["span_id"] = format!("{:016x}", row.span.id()).into();
+    line["name"] = row.span.name_text().into();
+    line["text"] = row.text.into();
+    line
 }

@@ -7,8 +7,6 @@ use crate::registry::no_such;
 use crate::runner::OperationSource;
 use crate::runner::client_workloads::{self, ClientWorkload};
 use crate::runner::workloads::{self, StandardWorkload};
-use causet_checkers::{models, properties};
-use causet_platform::external::ModelProgram;
 use std::collections::BTreeSet;
 use std::sync::atomic::Ordering;
 
@@ -41,8 +39,6 @@ pub struct ChosenWorkload {
     pub model_options: Vec<String>,
     /// Their ids.
     pub properties: Vec<String>,
-    /// What the client has declared in vain.
-    pub warning: Option<String>,
     /// The operations.
     pub source: Box<dyn OperationSource>,
 }
@@ -57,14 +53,13 @@ impl WorkloadRequest<'_> {
 impl ChosenWorkload {
     pub(super) fn new(id: &'static str, model: &str, properties: &[&str], source: Box<dyn OperationSource>) -> Self {
         let properties = properties.iter().map(|&property| property.to_owned()).collect();
-        Self { id, model: model.to_owned(), model_options: Vec::new(), properties, warning: None, source }
+        Self { id, model: model.to_owned(), model_options: Vec::new(), properties, source }
     }
 
     /// Starts the program to ask it.
     pub(super) fn of_program(program: &ClientProgram, request: &WorkloadRequest<'_>) -> Result<Self, String> {
         let process = program.spawn()?;
-        let mut declared = process.declared.clone();
-        let warning = if declared.generates { None } else { drop_unknown_names(&mut declared) };
+        let declared = process.declared.clone();
         let own = match (declared.generates, declared.workload.as_deref()) {
             (true, Some(_)) => return Err("the client has both `generate` and `workload`".to_owned()),
             (true, None) => Some(GENERATED),
@@ -84,7 +79,7 @@ impl ChosenWorkload {
         if own.is_none_or(|own| own == id) {
             chosen.check_as(declared, program);
         }
-        Ok(Self { warning, ..chosen })
+        Ok(chosen)
     }
 
     fn check_as(&mut self, declared: Declaration, program: &ClientProgram) {
@@ -101,23 +96,6 @@ impl ChosenWorkload {
 
 fn workload_ids() -> Vec<&'static str> {
     workloads::ALL.iter().map(|of| of.id).chain(client_workloads::ALL.iter().map(|of| of.id)).collect()
-}
-
-/// A client that was written for 0.1.2 may use these variables for something else, so it gets a warning and no error.
-fn drop_unknown_names(declared: &mut Declaration) -> Option<String> {
-    let mut ignored = Vec::new();
-    if declared.workload.take_if(|id| !workload_ids().contains(&id.as_str())).is_some() {
-        ignored.push("`workload`");
-    }
-    if declared.model.take_if(|id| models::find(id).is_none() && !ModelProgram::is_python(id)).is_some() {
-        declared.model_options.clear();
-        ignored.push("`model`");
-    }
-    if !declared.properties.is_empty() && declared.properties.iter().all(|id| properties::find(id).is_none()) {
-        declared.properties.clear();
-        ignored.push("`properties`");
-    }
-    (!ignored.is_empty()).then(|| format!("ignored the client's {}: no such id exists", ignored.join(" and ")))
 }
 
 fn generator_settings(

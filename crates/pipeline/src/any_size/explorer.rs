@@ -29,7 +29,6 @@ const SMALL_SPANS: u64 = 10_000;
 #[derive(Clone, Default)]
 #[doc(hidden)]
 pub struct Scope {
-    pub conditions: Vec<String>,
     pub filter: Filter,
 }
 
@@ -37,7 +36,7 @@ impl Scope {
     /// An empty text sets no restriction.
     pub fn parse(condition: &str, since: &str, until: &str) -> Result<Self, String> {
         let mut scope = Self::default();
-        scope.conditions.extend((!condition.trim().is_empty()).then(|| condition.to_owned()));
+        scope.filter.conditions.extend((!condition.trim().is_empty()).then(|| condition.to_owned()));
 
         for (name, text, moment) in
             [("since", since, &mut scope.filter.since), ("until", until, &mut scope.filter.until)]
@@ -51,7 +50,7 @@ impl Scope {
 
     #[doc(hidden)]
     pub fn query(&self) -> QueryOptions {
-        QueryOptions { conditions: self.conditions.clone(), filter: self.filter.clone(), ..QueryOptions::default() }
+        QueryOptions { filter: self.filter.clone(), ..QueryOptions::default() }
     }
 }
 
@@ -244,7 +243,8 @@ impl Explorer {
 
     /// The overview, findings and causes of the traces in the scope, compared with those in the paths of `reference`, if any.
     pub fn analyze(&self, scope: &Scope, reference: &[String]) -> Result<Report, String> {
-        let context = self.context_for(scope)?;
+        self.check_public(&scope.query())?;
+        let context = self.context.clone();
         let options = AnalyzeOptions { filter: scope.filter.clone(), search: true, ..AnalyzeOptions::default() };
 
         let report = match self.inputs.paths.is_empty() {
@@ -254,14 +254,8 @@ impl Explorer {
         self.concealed(report, &context)
     }
 
-    /// The context in which a verb takes only the traces that meet the conditions of a scope.
-    pub fn context_for(&self, scope: &Scope) -> Result<Context, String> {
-        self.check_public(&scope.query())?;
-        self.context.clone().with_conditions(&scope.conditions)
-    }
-
     /// Groups would show a hidden value, and a series of conditions would reveal it letter by letter.
-    pub(crate) fn check_public(&self, options: &QueryOptions) -> Result<(), String> {
+    pub fn check_public(&self, options: &QueryOptions) -> Result<(), String> {
         match QueryTally::new(options)?.keys().into_iter().find(|key| !self.context.privacy().is_public(key)) {
             Some(key) => Err(format!(
                 "`{key}` may have private values, and this search reads it; to search it, start the server with --show-values"

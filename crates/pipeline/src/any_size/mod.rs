@@ -137,7 +137,7 @@ pub fn diff_paths(
     // With `--where failed`, an empty base means that all failures are new. `--allow-empty` must not pass that.
     let is_one_sided =
         report.filtered.as_ref().is_some_and(|of| (of.reference.traces == 0) != (of.matching.traces == 0));
-    if is_one_sided && !context.conditions().is_empty() {
+    if is_one_sided && !options.filter.conditions.is_empty() {
         let detail = "--where selects traces on one side only, so nothing is compared; omit it to see what changed";
         report.cause.get_or_insert_with(|| Unknown::new("missing-data", detail));
     }

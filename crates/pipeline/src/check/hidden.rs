@@ -52,7 +52,7 @@ pub(super) fn add_anomalies(
 
 /// The failed operation; in a cycle, where none is more to blame than the others, all but the context.
 fn wrong_results(example: &Violation) -> impl Iterator<Item = u32> {
-    let indices = example.operations.iter().filter(|it| !example.is_context(it)).map(|operation| operation.index);
+    let indices = example.operations.iter().filter(|it| !it.is_context).map(|operation| operation.index);
     indices.filter(|&index| example.failed_at.is_none_or(|failed| failed == index)).map(|index| index as u32)
 }
 

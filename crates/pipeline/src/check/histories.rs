@@ -305,8 +305,8 @@ impl CheckOptions {
         let options = [&of_run, source.model_options, &self.model_options].concat();
         let query = self.query(&options, session, source, context);
         let prepare = || match session {
-            Some(session) => Ok(session.model().prepare(history, &query).for_report()),
-            None => prepare(history, &query).map(Prepared::for_report),
+            Some(session) => Ok(session.model().prepare(history, &query)),
+            None => prepare(history, &query),
         };
         let mut cause = context.stopped().or(lost);
         let (mut prepared, first_result) = (None, report.results.len());

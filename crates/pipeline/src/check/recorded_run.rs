@@ -3,8 +3,10 @@
 use super::acknowledgments;
 use super::request::known_as;
 use crate::CheckOptions;
+use causet_checkers::explain::AnomalyName;
 use causet_checkers::history::{History, Value};
 use causet_checkers::models;
+use causet_checkers::verdict::{Clause, Conclusion};
 use causet_formats::json_value;
 use causet_harness::runner::RunManifest;
 use causet_report::outcome::{Answer, CheckResult, Circumstances, Reason, RemarkKind, Report, Unknown, Violation};
@@ -22,7 +24,15 @@ impl CheckOptions {
         let fingerprint = format!("{:016x}", fnv1a(format!("{property} {known_as}").bytes()));
 
         let reason = Reason { kind: property.to_owned(), from: 0, to: None, text: description.to_owned() };
+        let conclusion = Conclusion {
+            anomaly: AnomalyName::of_step(property).unwrap_or(AnomalyName::NoValidOrder).id().to_owned(),
+            operation: 0,
+            other: None,
+            clauses: vec![Clause { text: description.to_owned(), operation: None }],
+            legal: None,
+        };
         let example = Violation {
+            conclusion: Some(conclusion),
             minimal: true,
             because: vec![reason],
             fingerprint: fingerprint.clone(),

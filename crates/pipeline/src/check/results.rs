@@ -99,7 +99,7 @@ pub(super) fn add_hidden_anomalies(
     let budget = Budget { steps: query.budget.steps.or(Some(LEVEL_STEPS)), ..query.budget.clone() };
     hidden::add_anomalies(result, history, query.shrink, |rest, shrink| {
         let query = Query { model: Some(model), shrink, budget: budget.clone(), ..query.clone() };
-        let outcome = order.check(&prepare(rest, &query).ok()?.for_report(), about.property).ok()?;
+        let outcome = order.check(&prepare(rest, &query).ok()?, about.property).ok()?;
         Some(result_of(history, &outcome, about, source, 0.0))
     })
 }

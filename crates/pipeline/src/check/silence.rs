@@ -43,7 +43,7 @@ impl SilenceCheck<'_> {
         let end = first.operations.iter().filter_map(|operation| operation.return_ns).max().unwrap_or(OPEN);
         let silence = self.silences().filter(|loss| loss.from <= end).max_by_key(|loss| loss.until)?;
         let keys = counted(excused.len() as u64, "key");
-        Some(format!("{}, which leaves {keys} undecided: {}", silence.reason, first.conclusion().text))
+        Some(format!("{}, which leaves {keys} undecided: {}", silence.reason, first.headline().text))
     }
 
     /// Any killed client may lose its last batch. To explain the marked counterexamples, it must have gone on without exporting.
@@ -68,7 +68,7 @@ impl SilenceCheck<'_> {
         recording.losses.retain(|loss| !loss.is_silence || loss.from <= loss.until);
 
         let history = self.history.clone().recorded(recording);
-        let prepared = prepare(&history, self.query).ok()?.for_report();
+        let prepared = prepare(&history, self.query).ok()?;
         let outcome = self.order.check(&prepared, &result.property).ok()?;
         let about = Circumstances { property: outcome.property, ..self.about.clone() };
         Some(result_of(&history, &outcome, &about, self.source, 0.0))

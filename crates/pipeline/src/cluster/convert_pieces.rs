@@ -144,7 +144,7 @@ fn each_piece(
     mut write: impl FnMut(&SpanStore) -> Result<(), String> + Send,
 ) -> Result<(Data, usize), String> {
     let ((inputs, scale, context), mut filter) = (how, filter.clone());
-    if filter.is_empty() && context.conditions().is_empty() {
+    if filter.is_empty() {
         let piece_spans = scale.partition_spans.min(4 * scale.piece_spans as u64) as usize;
         let (mut data, mut rest) =
             scan_until_failure(&catalog.places, inputs, context, piece_spans, |piece| write(&piece.distinct().0))?;
@@ -156,7 +156,7 @@ fn each_piece(
     let (partitions, mut data) = Partitions::new((catalog, count), (inputs, scale, narrowed), folder, None)?;
     data.check_filterable()?;
     partitions.each((inputs, context), &mut data.inputs, |spans| {
-        let selected = context.selected_traces(spans)?;
+        let selected = filter.selected_traces(spans, context)?;
         write(&filter.whole_traces(spans, context.routes(), |id| selected.contains(id))?)
     })?;
     Ok((data, 0))

@@ -35,6 +35,8 @@ pub struct Filter {
     pub services: Vec<String>,
     /// Show spans with these names.
     pub operations: Vec<String>,
+    /// Select traces in which one span meets all of these, such as `kind == "server" and duration > 1s`. A query takes only such spans.
+    pub conditions: Vec<String>,
     /// Select traces that start at this time or later.
     pub since: Option<Moment>,
     /// Select traces that start before this time.
@@ -83,21 +85,21 @@ pub(crate) fn id_begins_with(trace: u128, digits: &str) -> bool {
 pub enum Moment {
     /// Nanoseconds since 1970.
     At(u64),
-    /// Nanoseconds before the start of the latest span. The last day of the range, 584 years back, stands for the times of day.
+    /// Nanoseconds before the start of the latest span.
     Before(u64),
+    /// Nanoseconds since midnight (UTC), on the day of the latest span.
+    TimeOfDay(u64),
 }
 
 const DAY_NS: u64 = 86_400_000_000_000;
-/// A time of day depends on the latest span too, and the released [`Moment`] can't get a variant for it.
-const TIMES_OF_DAY: std::ops::Range<u64> = u64::MAX - DAY_NS..u64::MAX;
 
 impl Moment {
     /// Nanoseconds since 1970, if a relative time counts from this one.
     pub(crate) fn counted_from(self, latest: u64) -> u64 {
         match self {
             Self::At(time) => time,
-            Self::Before(code) if TIMES_OF_DAY.contains(&code) => {
-                let time = (latest - latest % DAY_NS).saturating_add(code - TIMES_OF_DAY.start);
+            Self::TimeOfDay(since_midnight) => {
+                let time = (latest - latest % DAY_NS).saturating_add(since_midnight);
                 // In traces that end soon after midnight, 23:55 is on the day before.
                 let is_far_ahead = time.saturating_sub(latest) > DAY_NS / 2;
                 time.checked_sub(DAY_NS).filter(|_| is_far_ahead).unwrap_or(time)
@@ -122,7 +124,7 @@ impl FromStr for Moment {
         if text.contains(':')
             && let Ok(time) = format!("1970-01-01T{}Z", text.trim_end_matches('Z')).parse::<jiff::Timestamp>()
         {
-            return Ok(Self::Before(TIMES_OF_DAY.start + time.as_nanosecond() as u64));
+            return Ok(Self::TimeOfDay(time.as_nanosecond() as u64));
         }
 
         let utc = |time: jiff::civil::DateTime| {
@@ -171,7 +173,7 @@ impl Filter {
 
     pub(crate) fn has_relative_times(&self) -> bool {
         let reference = self.reference.into_iter().flat_map(<[Moment; 2]>::from);
-        self.since.into_iter().chain(self.until).chain(reference).any(|moment| matches!(moment, Moment::Before(_)))
+        self.since.into_iter().chain(self.until).chain(reference).any(|moment| !matches!(moment, Moment::At(_)))
     }
 
     /// Whether the spans with this recorded service may be shown, with or without its namespace before it.
@@ -196,6 +198,11 @@ impl Filter {
     /// Whether everything is selected.
     pub fn is_empty(&self) -> bool {
         *self == Self::default()
+    }
+
+    /// Whether nothing but its conditions, if it has any, omits a span.
+    pub fn has_only_conditions(&self) -> bool {
+        *self == Self { conditions: self.conditions.clone(), ..Self::default() }
     }
 
     /// The filter as flags, with absolute times.

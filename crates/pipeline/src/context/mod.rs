@@ -22,11 +22,9 @@ use causet_report::outcome::{Exhibits, Unknown};
 use causet_report::units::show_size;
 use causet_traces::private::Privacy;
 use causet_traces::statements::SqlIsolation;
-use causet_traces::store::SpanStore;
 use filter::Filter;
 use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
 use std::time::{Duration, Instant, SystemTime};
-use trace_conditions::{SelectedTraces, TraceConditions};
 
 /// The interval at which time and memory are checked.
 const PERIOD: Duration = Duration::from_millis(20);
@@ -93,8 +91,8 @@ pub struct Context {
     progress: Arc<dyn Progress>,
     now: fn() -> Duration,
     reading: Arc<ReadOptions>,
-    /// `--where`, for which the released [`Filter`] has no field.
-    conditions: TraceConditions,
+    /// The conditions of the last warning about any, which each side and each partition would repeat.
+    warned_conditions: Arc<Mutex<Vec<String>>>,
     /// How many traces an analysis in memory lists, if the slowest few are not enough.
     #[doc(hidden)]
     pub listed_traces: Option<usize>,
@@ -125,7 +123,7 @@ impl Default for Context {
             progress: Arc::new(Silent),
             now,
             reading,
-            conditions: TraceConditions::default(),
+            warned_conditions: Arc::default(),
             listed_traces: None,
             isolation: None,
             clock_uncertainty: None,
@@ -200,26 +198,6 @@ impl Context {
             filter.count_from(now);
         }
         Self { search, ..self }
-    }
-
-    /// The same context, in which analyses, comparisons and conversions take only the traces with a span that meets all conditions.
-    ///
-    /// # Errors
-    /// If a condition is malformed.
-    #[doc(hidden)]
-    pub fn with_conditions(self, conditions: &[String]) -> Result<Self, String> {
-        Ok(Self { conditions: TraceConditions::new(conditions)?, ..self })
-    }
-
-    #[doc(hidden)]
-    pub fn conditions(&self) -> &TraceConditions {
-        &self.conditions
-    }
-
-    /// The traces that meet the conditions, among spans with the names as recorded.
-    #[doc(hidden)]
-    pub fn selected_traces(&self, recorded: &SpanStore) -> Result<SelectedTraces, String> {
-        self.conditions.evaluate(recorded, self.routes(), self.privacy(), self.has_page(), |warning| self.warn(warning))
     }
 
     #[cfg(feature = "backends")]

@@ -1,90 +1,68 @@
 //! `--where` for the verbs that work on whole traces.
 
+use super::Context;
 use super::filter::{Filter, Selection};
 use super::search::{self, predicate};
 use causet_report::outcome::{Extent, FilterFlag};
 use causet_traces::conditions::syntax::{Node, SyntaxError};
 use causet_traces::conditions::{attribute_keys, concerns_symptoms, event_attribute, keys_in, other_names};
-use causet_traces::private::Privacy;
 use causet_traces::store::SpanStore;
 use foldhash::HashSet;
-use std::sync::{Arc, OnceLock};
+use std::sync::PoisonError;
 
-/// Selects the traces in which one span meets all conditions. The default selects every trace.
-#[derive(Clone, Debug, Default)]
-#[doc(hidden)]
-pub struct TraceConditions {
-    conditions: Vec<Condition>,
-    /// Set by the first warning, which each side and each partition would repeat.
-    warned: Arc<OnceLock<()>>,
-}
-
-#[derive(Clone, Debug)]
-struct Condition {
-    text: String,
-    syntax: Node,
-}
-
-impl TraceConditions {
-    /// Checks the syntax before anything is read.
-    pub(crate) fn new(texts: &[String]) -> Result<Self, String> {
-        let mut all = Self::default();
-        for text in texts {
-            let syntax = search::parse(text).map_err(|error| located(text, error))?;
-            all.conditions.push(Condition { text: text.clone(), syntax });
-        }
-        Ok(all)
+impl Filter {
+    /// Parses the conditions, which needs no data.
+    ///
+    /// # Errors
+    /// If one is malformed.
+    pub fn parse_conditions(&self) -> Result<Vec<Node>, String> {
+        self.conditions.iter().map(|text| search::parse(text).map_err(|error| located(text, error))).collect()
     }
 
-    #[doc(hidden)]
-    pub fn is_empty(&self) -> bool {
-        self.conditions.is_empty()
+    /// Whether a condition selects by failure or duration.
+    pub(crate) fn concerns_symptoms(&self) -> bool {
+        self.parse_conditions().is_ok_and(|conditions| conditions.iter().any(concerns_symptoms))
     }
 
-    pub(crate) fn concern_symptoms(&self) -> bool {
-        self.conditions.iter().any(|condition| concerns_symptoms(&condition.syntax))
-    }
-
-    /// Conditions also see the names as recorded, so this takes the spans before any renaming.
-    /// With `keeps_spans`, the result also has the matching spans.
-    pub(crate) fn evaluate(
-        &self,
-        recorded: &SpanStore,
-        routes: &[String],
-        privacy: &Privacy,
-        keeps_spans: bool,
-        warn: impl Fn(&str),
-    ) -> Result<SelectedTraces, String> {
-        let flag = |condition: &Condition| FilterFlag { flag: "where".to_owned(), value: condition.text.clone() };
-        let flags = self.conditions.iter().map(flag).collect();
-        if self.is_empty() || recorded.has_empty_inputs() {
-            return Ok(SelectedTraces { flags, ..SelectedTraces::default() });
+    /// The traces that meet the conditions. These also see the names as recorded, so this takes the spans before any renaming.
+    ///
+    /// # Errors
+    /// If a condition is malformed, or does not fit the spans.
+    pub fn selected_traces(&self, recorded: &SpanStore, context: &Context) -> Result<SelectedTraces, String> {
+        let conditions = self.parse_conditions()?;
+        if conditions.is_empty() || recorded.has_empty_inputs() {
+            return Ok(SelectedTraces::default());
         }
 
         let repaired = recorded.repaired();
         let store = &*repaired.store;
         let mut predicates = Vec::new();
-        for Condition { text, syntax } in &self.conditions {
-            predicates.push(predicate(syntax, store, routes, privacy).map_err(|error| located(text, error))?);
+        for (text, syntax) in self.conditions.iter().zip(&conditions) {
+            predicates.push(
+                predicate(syntax, store, context.routes(), context.privacy()).map_err(|error| located(text, error))?,
+            );
         }
 
-        let keys: Vec<&str> = self.conditions.iter().flat_map(|condition| keys_in(&condition.syntax)).collect();
+        let keys: Vec<&str> = conditions.iter().flat_map(keys_in).collect();
         let mut warnings = other_names(&keys, store);
         let absent = keys.iter().filter(|key| store.key(key).is_none() && event_attribute(store, key).is_none());
         warnings.extend(absent.filter_map(|key| missing_namespace(key, &attribute_keys(store))));
-        if !warnings.is_empty() && self.warned.set(()).is_ok() {
-            warnings.iter().for_each(|warning| warn(&format!("--where: {warning}")));
+        if !warnings.is_empty() {
+            let mut warned = context.warned_conditions.lock().unwrap_or_else(PoisonError::into_inner);
+            if std::mem::replace(&mut *warned, self.conditions.clone()) != self.conditions {
+                warnings.iter().for_each(|warning| context.warn(&format!("--where: {warning}")));
+            }
         }
 
         // A span that may match keeps its trace. Otherwise, losing data could hide a failure from `--fail-on`.
         let (mut ids, mut spans) = (HashSet::default(), Vec::new());
         for span in store.iter().filter(|span| predicates.iter().all(|meets| meets(*span) != Some(false))) {
             ids.insert(span.trace_id());
-            if keeps_spans && predicates.iter().all(|meets| meets(span) == Some(true)) {
+            if context.has_page() && predicates.iter().all(|meets| meets(span) == Some(true)) {
                 spans.push((span.trace_id(), span.id()));
             }
         }
-        Ok(SelectedTraces { ids: Some(ids), spans, flags })
+        Ok(SelectedTraces { ids: Some(ids), spans })
     }
 }
 
@@ -95,14 +73,9 @@ pub struct SelectedTraces {
     ids: Option<HashSet<u128>>,
     /// The trace id and the id of each span that certainly matches, which a page marks.
     pub(crate) spans: Vec<(u128, u64)>,
-    flags: Vec<FilterFlag>,
 }
 
 impl SelectedTraces {
-    pub(crate) fn is_everything(&self) -> bool {
-        self.flags.is_empty()
-    }
-
     #[doc(hidden)]
     pub fn contains(&self, trace_id: u128) -> bool {
         self.ids.as_ref().is_none_or(|ids| ids.contains(&trace_id))
@@ -110,12 +83,13 @@ impl SelectedTraces {
 
     /// Removes the other traces from what a filter has selected in a store.
     pub(crate) fn narrow(&self, mut selection: Selection, store: &SpanStore, filter: &Filter) -> Selection {
-        if self.is_everything() {
+        if filter.conditions.is_empty() {
             return selection;
         }
 
         let Selection { keep, account, .. } = &mut selection;
-        account.asked.extend(self.flags.iter().cloned());
+        let flag = |text: &String| FilterFlag { flag: "where".to_owned(), value: text.clone() };
+        account.asked.extend(filter.conditions.iter().map(flag));
         account.matching = Extent::default();
         account.context_spans = 0;
 

@@ -81,7 +81,7 @@ impl Totals {
         let (summary, mut tables) = mergeable_overview(store, graph, &shown);
         let summary = Summary { operations: extract::count(store, shown), ..summary };
         // The linked span may be among the omitted traces.
-        tables.causal.problems.retain(|problem| filter.is_empty() || problem.id != "missing-link");
+        tables.causal.problems.retain(|problem| filter.has_only_conditions() || problem.id != "missing-link");
         let Tables { operations, slowest, causal, .. } = tables;
         let mut totals = Self { summary, slowest, causal, ..Self::default() };
         totals.add_durations(store, graph.family(), filter);

@@ -134,10 +134,10 @@ fn analyze_renamed(
     if filter != options.filter {
         options.to_mut().filter = filter;
     }
-    let selected = context.selected_traces(&data.spans).map_err(Error::Condition)?;
+    let selected = options.filter.selected_traces(&data.spans, context).map_err(Error::Condition)?;
     let (mut contrast, mut plotted) = (None, None);
     let mut with_jobs = None;
-    if !options.filter.is_empty() || !selected.is_everything() {
+    if !options.filter.is_empty() {
         context.begin("filtering");
         let filtered = options.filter.select(&store).map_err(Error::Filter)?;
         let in_scope = filtered.keep.clone();
@@ -151,7 +151,7 @@ fn analyze_renamed(
             options.to_mut().compare_with_traces(&store, &traces);
         }
 
-        if !selected.is_everything() && context.stopped().is_none() {
+        if !options.filter.conditions.is_empty() && context.stopped().is_none() {
             contrast = options.search.then(|| SelectionContrast::of(&store, &in_scope, &keep)).flatten();
             plotted =
                 context.has_page().then(|| glance::plotted_traces(&store, |span| in_scope[span], |span| keep[span]));
@@ -179,15 +179,17 @@ fn analyze_renamed(
     let policy = &options.policy();
     if let Some(survey) = look(&store, part, &options, policy, context, &mut report) {
         survey.conclude(Baseline::of_tallies(options.reference.as_ref()), policy, &Unconfigured, context, &mut report);
-        report.selection_values = contrast.map(|contrast| contrast.explain(&mut report.analysis, context));
+        report.selection_values =
+            contrast.map(|contrast| contrast.explain(&mut report.analysis, &options.filter, context));
     }
 
     exhibit_races(&data.spans, &store, &report, context);
     context.exhibit_traces_with_jobs(&store, with_jobs.as_ref().unwrap_or(&store), &report);
     if let Some(plotted) = plotted {
+        let exhibited = context.exhibited_ids();
         let mut shown = context.glance();
         shown.plot = glance::plot(&plotted, &report.analysis);
-        glance::exhibit_matches(&selected.spans, &mut shown);
+        glance::exhibit_matches(&selected.spans, &exhibited, &mut shown);
     }
     Ok(report)
 }
@@ -288,7 +290,7 @@ fn survey_with_causes(
     let ((), survey) = rayon::join(
         || {
             if policy.finds_causes {
-                let explained = explained(policy.purpose, context);
+                let explained = explained(policy.purpose, policy.filter);
                 root_cause::compare_with_findings(store, graph.family(), options.normal.as_ref(), explained, analysis);
             }
         },

@@ -8,7 +8,7 @@ use causet_traces::calls::Family;
 use causet_traces::causal::{CausalGraph, Diagnosis, ExactOrder, SpanOrder};
 use causet_traces::extract;
 use causet_traces::latency::CriticalPaths;
-use causet_traces::store::{LocatedEvent, SpanStore};
+use causet_traces::store::SpanStore;
 use std::borrow::Cow;
 use std::io::{self, BufWriter, Write};
 
@@ -126,22 +126,16 @@ fn write(
             None => write(&CausalGraph::new(spans).drawing(spans), to),
         },
         Writes::Flames(write) => write(&CriticalPaths::new(spans, &Family::new(spans)).flames(spans), to),
-        Writes::Order(write_plain) => {
-            let mut write = |rows: &mut dyn Iterator<Item = LocatedEvent<'_>>| match format.writes_located {
-                Some(write_located) => write_located(rows, to),
-                None => write_plain(&mut rows.map(|row| row.event), to),
-            };
-            match ExactOrder::new(spans) {
-                Some(order) => {
-                    order.problems().iter().for_each(warn);
-                    if order.is_empty() {
-                        return Err(io::Error::other("none of the exact events (causet.event.id) could be read"));
-                    }
-                    write(&mut order.located_rows(spans))
+        Writes::Order(write) => match ExactOrder::new(spans) {
+            Some(order) => {
+                order.problems().iter().for_each(warn);
+                if order.is_empty() {
+                    return Err(io::Error::other("none of the exact events (causet.event.id) could be read"));
                 }
-                None => write(&mut SpanOrder::new(&CausalGraph::new(spans), spans).located_rows()),
+                write(&mut order.rows(spans), to)
             }
-        }
+            None => write(&mut SpanOrder::new(&CausalGraph::new(spans), spans).rows(), to),
+        },
         Writes::History(write) => write(history, to),
         Writes::Nothing => {
             Err(io::Error::new(io::ErrorKind::Unsupported, format!("`{}` is only read", format.entry.id)))

@@ -66,10 +66,12 @@ pub fn diff_selected(inputs: &[&Data], options: &DiffOptions, context: &Context)
     let repaired: Vec<_> = inputs.iter().map(|data| data.spans.repaired().with_names(&renaming)).collect();
     report.add_repairs(repaired.iter().flat_map(crate::inputs::repair::repairs_of));
     let stores = [&*repaired[0].store, &*repaired[repaired.len() - 1].store];
-    let selected = inputs.iter().map(|data| context.selected_traces(&data.spans)).collect::<Result<Vec<_>, _>>()?;
+    let selected = inputs
+        .iter()
+        .map(|data| options.filter.selected_traces(&data.spans, context))
+        .collect::<Result<Vec<_>, _>>()?;
     let selected = [&selected[0], &selected[selected.len() - 1]];
-    let [base, head] = match options.filter.is_empty() && context.conditions().is_empty() && options.division.is_none()
-    {
+    let [base, head] = match options.filter.is_empty() && options.division.is_none() {
         true => stores.map(Cow::Borrowed),
         false => sides(stores, selected, options, &mut report)?.map(Cow::Owned),
     };

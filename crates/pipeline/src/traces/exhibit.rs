@@ -62,6 +62,12 @@ impl Context {
         }
     }
 
+    /// The ids of the traces that were collected.
+    pub(crate) fn exhibited_ids(&self) -> BTreeSet<u128> {
+        let Some(exhibits) = self.exhibits() else { return BTreeSet::new() };
+        exhibits.traces.iter().filter_map(|trace| u128::from_str_radix(&trace.id, 16).ok()).collect()
+    }
+
     /// By span id, the attributes and exceptions in the first trace that was collected, perhaps with those of the resources.
     #[doc(hidden)]
     pub fn exhibited_attributes(&self, with_resources: bool) -> BTreeMap<String, BTreeMap<String, String>> {

@@ -87,10 +87,7 @@ pub(crate) fn plot(all: &[PlottedTrace], analysis: &Analysis) -> Option<Duration
 }
 
 /// Notes which spans of the exhibited traces match the search. `matching` has the trace id and the id of each that does.
-pub(crate) fn exhibit_matches(matching: &[(u128, u64)], glance: &mut Glance) {
-    let ids = glance.statuses.keys().filter_map(|id| u128::from_str_radix(id, 16).ok());
-    let exhibited: BTreeSet<u128> = ids.collect();
-
+pub(crate) fn exhibit_matches(matching: &[(u128, u64)], exhibited: &BTreeSet<u128>, glance: &mut Glance) {
     let matches = glance.matches.get_or_insert_default();
     for (trace, span) in matching.iter().filter(|(trace, _)| exhibited.contains(trace)) {
         matches.entry(format!("{trace:032x}")).or_default().insert(format!("{span:016x}"));

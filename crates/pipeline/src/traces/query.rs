@@ -1,7 +1,7 @@
 //! Selects spans by conditions, groups them, and measures each group.
 
 use super::listing::{TraceList, TraceOrder, TraceSort};
-use crate::context::search::{self, predicate};
+use crate::context::search::predicate;
 use crate::context::trace_conditions::{located, missing_namespace};
 use crate::{Context, Data, Error, Filter};
 use causet_formats::query::{AttributeMeasure, GroupOrder, Groups, SpanField};
@@ -23,15 +23,13 @@ use std::ops::RangeInclusive;
 /// Options of a query. The default measures all spans as one group.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct QueryOptions {
-    /// Conditions as for `--where`, such as `kind == "server" and duration > 1s`. A span must meet all of them.
-    pub conditions: Vec<String>,
     /// The fields to group by: `service`, `operation`, `kind`, `status`, `exception.type`, `time(1m)`, the key of an attribute, or `attribute("key")`.
     pub by: Vec<String>,
     /// The keys of numeric attributes to sum in each group, in the column `sum(KEY)`.
     pub sums: Vec<String>,
     /// The keys of numeric attributes for the columns `p50(KEY)`, `p90(KEY)`, `p99(KEY)` and `max(KEY)`.
     pub percentiles: Vec<String>,
-    /// Selects spans before the conditions do. Conditions on relatives still see whole traces.
+    /// Selects the spans. Conditions on relatives still see whole traces.
     pub filter: Filter,
     /// Maximum number of rows; `None`: all.
     pub limit: Option<usize>,
@@ -62,7 +60,6 @@ impl QueryOptions {
             return Err("--traces lists traces instead of groups; omit --by, --sum and --percentiles".to_owned());
         }
 
-        let conditions = self.conditions.iter().map(|text| search::parse(text).map_err(|error| located(text, error)));
         let mut by = Vec::new();
         for text in &self.by {
             let field = SpanField::parse(text).map_err(|message| format!("--by: {message}"))?;
@@ -86,7 +83,7 @@ impl QueryOptions {
         if self.trace_sort()?.is_none() {
             self.group_order(&by, &measures)?;
         }
-        Ok((conditions.collect::<Result<_, _>>()?, by, measures))
+        Ok((self.filter.parse_conditions()?, by, measures))
     }
 
     /// `None` if the query is for groups.
@@ -303,7 +300,7 @@ impl<'a> QueryTally<'a> {
             }
         };
         let flag = |condition: &String| FilterFlag { flag: "where".to_owned(), value: condition.clone() };
-        filtered.asked.extend(options.conditions.iter().map(flag));
+        filtered.asked.extend(options.filter.conditions.iter().map(flag));
         filtered.rows.extend((omitted > 0).then(|| (table.to_owned(), omitted)));
         report.filtered = Some(filtered);
 
@@ -329,7 +326,7 @@ impl<'a> QueryTally<'a> {
 
 /// The spans that the filter shows, and its account.
 fn selected(store: &SpanStore, filter: &Filter) -> Result<(Vec<u32>, Filtered), String> {
-    if filter.is_empty() {
+    if filter.has_only_conditions() {
         let read = Extent { traces: store.traces().len() as u64, spans: store.len() as u64 };
         return Ok(((0..store.len() as u32).collect(), Filtered { read, ..Filtered::default() }));
     }
@@ -384,7 +381,7 @@ fn meeting(
         return Ok((spans, Vec::new()));
     }
     let mut answers = vec![Some(true); spans.len()];
-    for (text, node) in options.conditions.iter().zip(conditions) {
+    for (text, node) in options.filter.conditions.iter().zip(conditions) {
         let meets =
             predicate(node, store, context.routes(), context.privacy()).map_err(|error| located(text, error))?;
         let open = answers.par_iter_mut().zip(&spans).filter(|(answer, _)| **answer != Some(false));

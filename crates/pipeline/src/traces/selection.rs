@@ -4,6 +4,7 @@
 //! it: the slowest traces of a healthy system have a cause too. So it adds no finding, and leaves the exit code as it is.
 
 use crate::Context;
+use crate::Filter;
 use crate::survey::Purpose;
 use causet_analyses::compare::selection_values;
 use causet_analyses::root_cause::{self, Explained, Traffic};
@@ -56,16 +57,20 @@ impl SelectionContrast {
     ///
     /// A selection such as one tenant has normal traces too, so a cause
     /// that was found within it stays. In a selection by symptom, such a cause only tells bad traces from worse ones.
-    pub(crate) fn explain(mut self, analysis: &mut Analysis, context: &Context) -> Vec<SelectionValue> {
+    pub(crate) fn explain(
+        mut self,
+        analysis: &mut Analysis,
+        filter: &Filter,
+        context: &Context,
+    ) -> Vec<SelectionValue> {
         let public = self.values.iter().filter(|each| context.privacy().is_public(&each.attribute));
         self.causes.root_causes.iter_mut().for_each(|cause| name_instance(cause, public.clone()));
 
-        let is_by_symptom = context.conditions().concern_symptoms();
+        let is_by_symptom = filter.concerns_symptoms();
         let has_cause = |of: &Analysis| of.root_causes.first().is_some_and(|cause| cause.confidence > Confidence::Low);
         let has_reference = analysis.compared.as_ref().is_some_and(|compared| !compared.searched);
         if !has_reference && has_cause(&self.causes) && (is_by_symptom || !has_cause(analysis)) {
             analysis.root_causes = self.causes.root_causes;
-            analysis.quotations = self.causes.quotations;
             analysis.affected = self.causes.affected;
             analysis.compared = self.causes.compared;
             analysis.steady = false;
@@ -75,8 +80,8 @@ impl SelectionContrast {
 }
 
 /// What an analysis compares with its reference. `diff` selects on both sides.
-pub(crate) fn explained(purpose: Purpose, context: &Context) -> Explained {
-    if purpose == Purpose::Diff || context.conditions().is_empty() { Explained::Input } else { Explained::Selection }
+pub(crate) fn explained(purpose: Purpose, filter: &Filter) -> Explained {
+    if purpose == Purpose::Diff || filter.conditions.is_empty() { Explained::Input } else { Explained::Selection }
 }
 
 fn trace_ids(store: &SpanStore, is_marked: &[bool]) -> HashSet<u128> {

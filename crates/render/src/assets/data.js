@@ -89,7 +89,6 @@ import { one } from "./dom.js";
  * @property {number} allTraces
  * @property {Pairs[]} resources
  * @property {string[]} privateKeys
- * @property {string[]} statuses For each trace, the first letter of the status of each span.
  * @property {(string[] | null)[]} requests For each trace.
  * @property {(string[] | null)[] | null} matches For each trace, the ids of the spans that the page's own search has found.
  * @property {{trace: number, span: number, event: number | null, attribute: number, parts: StackPart[]}[]} stacks
@@ -123,10 +122,7 @@ export async function unpack(root) {
   data.traces.forEach((trace, number) => {
     const matches = new Set(data.matches?.[number]);
     trace.request = data.requests[number] ?? [trace.spans[0]?.service ?? "", trace.spans[0]?.name ?? ""];
-    trace.spans.forEach((span, at) => {
-      span.status = ["ok", "error"].find(([letter]) => letter === data.statuses[number][at]) ?? "unset";
-      span.isMatch = matches.has(span.id);
-    });
+    for (const span of trace.spans) span.isMatch = matches.has(span.id);
   });
   data.stackParts = new Map(data.stacks.map(({ trace, span, event, attribute, parts }) => {
     const { attributes, events } = data.traces[trace].spans[span];

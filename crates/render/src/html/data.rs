@@ -54,7 +54,6 @@ fn pack(report: &Report, cards: &[Card<'_>], share: f64) -> std::io::Result<Stri
         resources: &'a [R],
         #[serde(rename = "privateKeys")]
         private_keys: &'a [String],
-        statuses: Vec<Option<&'a String>>,
         requests: Vec<Option<&'a [String; 2]>>,
         matches: Option<Vec<Option<&'a BTreeSet<String>>>>,
         stacks: Vec<Stack>,
@@ -83,7 +82,6 @@ fn pack(report: &Report, cards: &[Card<'_>], share: f64) -> std::io::Result<Stri
         traces,
         resources: &exhibits.resources[..resources],
         private_keys: &report.glance.private_keys,
-        statuses: traces.iter().map(|trace| report.glance.statuses.get(&trace.id)).collect(),
         requests: traces.iter().map(|trace| report.glance.requests.get(&trace.id)).collect(),
         matches: report.glance.matches.as_ref().map(|all| traces.iter().map(|trace| all.get(&trace.id)).collect()),
         stacks: stacks(traces),

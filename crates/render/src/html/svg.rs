@@ -37,7 +37,7 @@ fn render(report: &Report, _: &Look) -> String {
     for result in &report.results {
         for example in &result.counterexamples {
             let question = crate::lattice::question(result);
-            parts.push((format!("{}; {question}: {}", example.conclusion().text, result.input), example));
+            parts.push((format!("{}; {question}: {}", example.headline().text, result.input), example));
         }
     }
     let all = parts.len();
@@ -250,14 +250,14 @@ fn label(operation: &ViolatingOperation, example: &Violation) -> String {
 fn bar(body: &mut String, operation: &ViolatingOperation, example: &Violation, (x, width): (f64, f64), top: usize) {
     let class = match operation.ret {
         _ if Some(operation.index) == example.failed_at => "x",
-        _ if example.is_context(operation) => "b c",
+        _ if operation.is_context => "b c",
         None => "o",
         Some(_) => "b",
     };
     // A pending operation extends beyond the frame, so that its right edge is invisible.
     let inner = if operation.ret.is_some() { "100%" } else { "110%" };
     // In the label, this would push the failed operation off a narrow screen. The bar is dotted instead.
-    let role = if example.is_context(operation) { " (context)" } else { "" };
+    let role = if operation.is_context { " (context)" } else { "" };
     let _ = write!(
         body,
         "<svg x=\"{x}%\" y=\"{top}\" width=\"{width}%\" height=\"{BAR}\"><title>{}{role}</title>\

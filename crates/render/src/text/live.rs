@@ -40,7 +40,7 @@ fn result(result: &CheckResult) -> String {
     let Some(example) = result.counterexamples.first().filter(|_| result.answer == Answer::Violated) else {
         return format!("corrected  {}, {}: late spans explain the violation", result.property, result.input);
     };
-    format!("violated   {}: {}", result.property, example.conclusion().text)
+    format!("violated   {}: {}", result.property, example.headline().text)
 }
 
 fn lines(lines: impl Iterator<Item = String>) -> String {

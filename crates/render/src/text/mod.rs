@@ -287,7 +287,7 @@ fn results(out: &mut String, report: &Report, look: &Look) {
             explain(out, report, result, look);
         } else if let Some(new) = result.counterexamples.iter().find(|each| report.excuse(&each.fingerprint).is_none())
         {
-            put!(out, "    {style}{sign}{style:#} {}", new.conclusion().text);
+            put!(out, "    {style}{sign}{style:#} {}", new.headline().text);
         }
     }
     totals(out, report, look, told);
@@ -382,7 +382,7 @@ fn explain_one(out: &mut String, report: &Report, example: &Violation, whole: bo
     let excuse = report.excuse(&example.fingerprint);
     let (style, sign) = if excuse.is_some() { (DIM, '~') } else { mark(Answer::Violated) };
     let known = excuse.filter(|_| !whole).map(|excuse| format!("  {DIM}{}{DIM:#}", excuse.kind.id()));
-    put!(out, "    {style}{sign}{style:#} {}{}", example.conclusion().text, known.unwrap_or_default());
+    put!(out, "    {style}{sign}{style:#} {}{}", example.headline().text, known.unwrap_or_default());
 
     for (step, depth) in example.steps() {
         put!(out, "    {}• {}", "  ".repeat(depth), step.text);

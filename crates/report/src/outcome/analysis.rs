@@ -3,8 +3,8 @@
 use super::change::{Distinction, Timeline, TraceGroup};
 use super::waterfall::PathStep;
 use super::{
-    Changes, Comparison, Confidence, Coverage, Finding, Judge, Quotation, RootCause, ServerAccount, ServerFault,
-    SpanRef, Waterfall,
+    Changes, Comparison, Confidence, Coverage, Finding, Judge, RootCause, ServerAccount, ServerFault, SpanRef,
+    Waterfall,
 };
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize, Serializer};
@@ -15,15 +15,12 @@ pub struct Analysis {
     /// Totals; null if no traces were analyzed.
     pub summary: Option<Summary>,
     /// Findings, the most severe first; their ids are `F-1`, `F-2`, … in this order.
-    #[serde(serialize_with = "numbered")]
+    #[serde(serialize_with = "numbered", deserialize_with = "super::stored::findings")]
     #[schemars(with = "Vec<Numbered<Finding>>")]
     pub findings: Vec<Finding>,
     /// Suspected root causes, the most likely first.
+    #[serde(deserialize_with = "super::stored::root_causes")]
     pub root_causes: Vec<RootCause>,
-    /// What their reasons quote, as in a finding. [`RootCause`] is released and can't gain the field, so move the two together.
-    #[serde(default, skip_serializing_if = "Vec::is_empty")]
-    #[schemars(skip)]
-    pub quotations: Vec<Quotation>,
     /// The traces that the first cause explains. Only the page shows them.
     #[serde(skip)]
     #[doc(hidden)]
@@ -125,8 +122,8 @@ struct Numbered<F> {
     finding: F,
 }
 
-fn numbered<F: Serialize, S: Serializer>(findings: &[F], to: S) -> Result<S::Ok, S::Error> {
-    let number = |(at, finding)| Numbered { id: format!("F-{}", at + 1), finding };
+fn numbered<S: Serializer>(findings: &[Finding], to: S) -> Result<S::Ok, S::Error> {
+    let number = |(at, finding)| Numbered { id: format!("F-{}", at + 1), finding: super::stored::finding(finding) };
     to.collect_seq(findings.iter().enumerate().map(number))
 }
 

@@ -3,17 +3,18 @@
 //! The verdict of a checker refers to operations by index; [`CheckResult::new`] copies the operations, so that the
 //! result does not need the history.
 
+use super::conclusion::{Headlined, with_headlines};
 use super::fault::FaultWindow;
-use super::{Answer, FaultDuring, OperationValue, Place, Unknown, fingerprint};
+use super::{Answer, FaultDuring, OperationValue, Place, Unknown, fingerprint, stored};
 use causet_checkers::explain::{description, etcd_words};
 use causet_checkers::history::commands::{SILENCE_STEP, SILENCE_SUSPECTED, SKEW_STEP, SKEW_SUSPECTED};
 use causet_checkers::history::{History, OPEN, Status, Value};
 use causet_checkers::isolation::transaction_words;
 use causet_checkers::order::Sort;
 use causet_checkers::properties::linearizability::PER_KEY;
-use causet_checkers::verdict::{self, Verdict};
+use causet_checkers::verdict::{self, Conclusion, Verdict};
 use schemars::JsonSchema;
-use serde::{Deserialize, Deserializer, Serialize, Serializer};
+use serde::{Deserialize, Serialize};
 
 /// The verdict on one property of one history.
 #[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize, JsonSchema)]
@@ -54,8 +55,8 @@ pub struct CheckResult {
     /// Why the verdict is unknown; otherwise null.
     pub cause: Option<Unknown>,
     /// One counterexample for each key that violates the property.
-    #[serde(serialize_with = "with_conclusions", deserialize_with = "with_parts")]
-    #[schemars(with = "Vec<Concluded<'static>>")]
+    #[serde(serialize_with = "with_headlines", deserialize_with = "stored::violations")]
+    #[schemars(with = "Vec<Headlined<'static>>")]
     pub counterexamples: Vec<Violation>,
     /// How far the property holds, if it is a matter of degree. `per-key` counts keys that are linearizable one by one, and
     /// undecided together.
@@ -150,6 +151,11 @@ pub struct Violation {
     pub operations: Vec<ViolatingOperation>,
     /// The argument, step by step.
     pub because: Vec<Reason>,
+    /// The conclusion as data: its anomaly (`conclusion`), its words up to each operation that it mentions (`clause`), and the
+    /// `legal` results.
+    #[serde(rename = "conclusion_parts", default, skip_serializing_if = "Option::is_none", with = "stored::parts")]
+    #[schemars(with = "Vec<Reason>")]
+    pub conclusion: Option<Conclusion>,
     /// Identifies the violation across runs. It depends on the property, the model, the input, the key and the function
     /// of the failed operation.
     pub fingerprint: String,
@@ -163,99 +169,6 @@ impl Violation {
     pub fn suspects_skew(&self) -> bool {
         self.because.iter().any(|step| step.kind == SKEW_STEP)
     }
-}
-
-/// What went wrong in a violation.
-#[derive(Clone, Debug, PartialEq, Eq, Serialize, JsonSchema)]
-pub struct Conclusion {
-    /// The id of the anomaly, such as `stale-read` or `G1c`; `no-valid-order` if no name fits.
-    pub anomaly: String,
-    /// The anomaly, the key and the evidence in one line.
-    pub text: String,
-}
-
-/// A counterexample: what went wrong, the operations that violate the property, and the argument.
-#[derive(Serialize, JsonSchema)]
-#[schemars(rename = "Violation")]
-struct Concluded<'a> {
-    /// What went wrong.
-    conclusion: Conclusion,
-    /// The key; null if the history has only one object.
-    partition: &'a Option<OperationValue>,
-    /// Whether the violation disappears if any of the operations is removed, apart from those that wrote the values in
-    /// question.
-    minimal: &'a bool,
-    /// Index of the operation for which no valid order exists.
-    failed_at: &'a Option<u64>,
-    /// The possible states of the object just before that operation.
-    states: &'a [String],
-    /// The operations of the counterexample.
-    operations: Vec<MarkedOperation<'a>>,
-    /// The argument, step by step.
-    because: Vec<&'a Reason>,
-    /// The conclusion as data: its anomaly (`conclusion`), its words up to each operation that it mentions (`clause`), and the
-    /// `legal` results.
-    #[serde(default, skip_serializing_if = "Vec::is_empty")]
-    conclusion_parts: Vec<&'a Reason>,
-    /// Identifies the violation across runs. It depends on the property, the model, the input, the key and the function
-    /// of the failed operation.
-    fingerprint: &'a str,
-    /// Faults that were active during the counterexample, if they are known.
-    faults: &'a [FaultDuring],
-}
-
-/// One operation of a counterexample.
-#[derive(Serialize, JsonSchema)]
-#[schemars(rename = "ViolatingOperation")]
-struct MarkedOperation<'a> {
-    #[serde(flatten)]
-    operation: &'a ViolatingOperation,
-    /// Present if the operation is shown although the violation does not depend on it.
-    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
-    context: bool,
-}
-
-impl<'a> Concluded<'a> {
-    fn new(violation: &'a Violation) -> Self {
-        let Violation { partition, minimal, failed_at, states, operations, because, fingerprint, faults } = violation;
-        let marked =
-            operations.iter().map(|operation| MarkedOperation { operation, context: violation.is_context(operation) });
-        let conclusion = violation.conclusion();
-        let (conclusion_parts, because) = because.iter().partition(|step| step.is_part());
-        Self {
-            conclusion,
-            partition,
-            minimal,
-            failed_at,
-            states,
-            operations: marked.collect(),
-            because,
-            conclusion_parts,
-            fingerprint,
-            faults,
-        }
-    }
-}
-
-/// Writes each violation with its conclusion and context marks, for which the released structs have no fields.
-fn with_conclusions<S: Serializer>(violations: &[Violation], serializer: S) -> Result<S::Ok, S::Error> {
-    serializer.collect_seq(violations.iter().map(Concluded::new))
-}
-
-fn with_parts<'de, D: Deserializer<'de>>(deserializer: D) -> Result<Vec<Violation>, D::Error> {
-    #[derive(Deserialize)]
-    struct Stored {
-        #[serde(flatten)]
-        violation: Violation,
-        #[serde(default)]
-        conclusion_parts: Vec<Reason>,
-    }
-
-    let joined = |mut stored: Stored| {
-        stored.violation.because.extend(stored.conclusion_parts);
-        stored.violation
-    };
-    Ok(Vec::deserialize(deserializer)?.into_iter().map(joined).collect())
 }
 
 /// One operation of a counterexample.
@@ -290,6 +203,9 @@ pub struct ViolatingOperation {
     /// Position in the input, if it is known.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub place: Option<Place>,
+    /// Present if the operation is shown although the violation does not depend on it.
+    #[serde(rename = "context", default, skip_serializing_if = "std::ops::Not::not")]
+    pub is_context: bool,
 }
 
 impl ViolatingOperation {
@@ -463,25 +379,24 @@ fn counterexample(history: &History, example: &verdict::Counterexample, about: &
     // Up to 0.1.6, only a `get` of a Redis key could fail. Another command may now show the same violation first.
     let is_command = history.is_cache_key(&example.partition) && about.property == "linearizable";
     let function = example.failed_at.map_or("", |at| if is_command { "get" } else { history.function(at as usize) });
+    let operation = |&index: &u32| ViolatingOperation {
+        is_context: example.because.iter().any(|step| step.kind == "context" && step.from == index),
+        ..ViolatingOperation::of(history, index as usize)
+    };
     Violation {
         fingerprint: about.fingerprint(partition.as_deref(), function),
         faults: Vec::new(),
         partition,
-        operations: example.operations.iter().map(|&at| ViolatingOperation::of(history, at as usize)).collect(),
+        operations: example.operations.iter().map(operation).collect(),
         minimal: example.minimal,
         failed_at: example.failed_at.map(u64::from),
         states: example.states.clone(),
         because: example.because.iter().map(because).collect(),
+        conclusion: example.conclusion.clone(),
     }
 }
 
 impl Violation {
-    /// Whether one of its operations is shown although the violation does not depend on it.
-    #[doc(hidden)]
-    pub fn is_context(&self, operation: &ViolatingOperation) -> bool {
-        self.because.iter().any(|step| step.kind == "context" && step.from == operation.index)
-    }
-
     /// Notes the faults that overlap the counterexample. `times` gives the call and the return of an operation by the
     /// clock of the faults; if it knows none, nothing is noted, because a fault at a wrong place would mislead.
     pub fn note_faults(

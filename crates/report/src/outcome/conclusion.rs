@@ -1,9 +1,11 @@
 //! The one line that says what went wrong in a violation. Every format leads with it.
 
-use super::{Conclusion, Position, Reason, Report, ViolatingOperation, Violation};
-use causet_checkers::explain::{self, AnomalyName, StepView};
+use super::{Position, Reason, Report, ViolatingOperation, Violation};
+use causet_checkers::explain::{self, AnomalyName};
 use causet_checkers::history::Value;
-use causet_checkers::verdict::case_depths;
+use causet_checkers::verdict::{Conclusion, case_depths};
+use schemars::JsonSchema;
+use serde::{Serialize, Serializer};
 use std::collections::{BTreeMap, BTreeSet};
 
 /// An anomaly as baselines and suppressions know it.
@@ -28,35 +30,60 @@ impl AnomalyIds {
     }
 }
 
-impl Violation {
+/// What went wrong in a violation.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, JsonSchema)]
+#[schemars(rename = "Conclusion")]
+pub struct Headline {
+    /// The id of the anomaly, such as `stale-read` or `G1c`; `no-valid-order` if no name fits.
+    pub anomaly: String,
+    /// The anomaly, the key and the evidence in one line.
+    pub text: String,
+}
+
+/// A counterexample: what went wrong, the operations that violate the property, and the argument.
+#[derive(Serialize, JsonSchema)]
+#[schemars(rename = "Violation")]
+pub(super) struct Headlined<'a> {
     /// What went wrong.
-    pub fn conclusion(&self) -> Conclusion {
+    conclusion: Headline,
+    #[serde(flatten)]
+    violation: &'a Violation,
+}
+
+/// A headline names the places of operations, which are added after the check. So it is made when the report is written.
+pub(super) fn with_headlines<S: Serializer>(violations: &[Violation], to: S) -> Result<S::Ok, S::Error> {
+    to.collect_seq(violations.iter().map(|violation| Headlined { conclusion: violation.headline(), violation }))
+}
+
+impl Violation {
+    /// The conclusion in one line, with the places of its operations.
+    pub fn headline(&self) -> Headline {
         let key = self.partition.as_deref().unwrap_or(&Value::Nil);
-        let Some(conclusion) = explain::Conclusion::among(&self.views()) else {
+        let Some(conclusion) = &self.conclusion else {
             let anomaly = AnomalyName::NoValidOrder;
-            return Conclusion { anomaly: anomaly.id().to_owned(), text: anomaly.title(key) };
+            return Headline { anomaly: anomaly.id().to_owned(), text: anomaly.title(key) };
         };
 
         let text = conclusion.line(key, |index| self.location(self.operation(index.into())?));
-        Conclusion { anomaly: conclusion.anomaly, text }
+        Headline { anomaly: conclusion.anomaly.clone(), text }
     }
 
     #[doc(hidden)]
     pub fn anomaly(&self) -> AnomalyIds {
-        let former = self.because.iter().find_map(|step| explain::Conclusion::former_id(&step.kind));
-        AnomalyIds { current: self.conclusion().anomaly, former }
+        let former = self.because.iter().find_map(|step| Conclusion::former_id(&step.kind));
+        AnomalyIds { current: self.headline().anomaly, former }
     }
 
     /// The steps to show below the conclusion, each with the number of cases that it is nested in. Context is marked at its operation.
     #[doc(hidden)]
     pub fn steps(&self) -> impl Iterator<Item = (Reason, usize)> {
-        let headline = explain::Conclusion::headline(&self.views());
-        let is_mark = |step: &Reason| explain::Conclusion::is_mark(&step.kind) || step.kind == "context";
+        let repeating = explain::repeating_step(&self.step_kinds());
+        let is_mark = |step: &Reason| Conclusion::former_id(&step.kind).is_some() || step.kind == "context";
 
         let steps = self.because.iter().zip(case_depths(self.because.iter().map(|step| &*step.kind)));
         steps
             .enumerate()
-            .filter(move |(position, (step, _))| Some(*position) != headline && !is_mark(step))
+            .filter(move |(position, (step, _))| Some(*position) != repeating && !is_mark(step))
             .map(|(_, (step, depth))| (self.told_apart(step), depth))
     }
 
@@ -95,16 +122,8 @@ impl Violation {
         self.because.iter().any(|step| step.kind == "transaction")
     }
 
-    fn views(&self) -> Vec<StepView<'_>> {
-        self.because
-            .iter()
-            .map(|Reason { kind, from, to, text }| StepView {
-                kind,
-                from: *from as u32,
-                to: to.map(|to| to as u32),
-                text,
-            })
-            .collect()
+    pub(super) fn step_kinds(&self) -> Vec<&str> {
+        self.because.iter().map(|step| &*step.kind).collect()
     }
 
     fn operation(&self, index: u64) -> Option<&ViolatingOperation> {
@@ -127,13 +146,6 @@ impl Violation {
             Position::Row(row) => format!("{file}row {row}"),
             Position::Byte(byte) => format!("{file}byte {byte}"),
         })
-    }
-}
-
-impl Reason {
-    /// Whether it is a part of the conclusion, and no step of the argument.
-    pub(crate) fn is_part(&self) -> bool {
-        explain::Conclusion::is_part(&self.kind)
     }
 }
 

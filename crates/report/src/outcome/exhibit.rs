@@ -188,6 +188,7 @@ pub struct ShownSpan {
     #[serde(skip_serializing_if = "Option::is_none")]
     pub title: Option<String>,
     pub kind: &'static str,
+    pub status: &'static str,
     /// `None` if it was not recorded.
     pub start: Option<u64>,
     /// `None` if the span never ended.

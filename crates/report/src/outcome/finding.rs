@@ -62,6 +62,9 @@ pub struct Finding {
     pub exemplars: Vec<SpanRef>,
     /// The numbers behind the finding.
     pub evidence: Vec<Evidence>,
+    /// Whether it is about the environment, which tests disturb on purpose, and so fails no job.
+    #[serde(skip)]
+    pub is_informational: bool,
     /// Identifies the finding across runs. It depends on rule, service and operation, or on the two hosts whose clocks
     /// differ.
     pub fingerprint: String,
@@ -80,17 +83,9 @@ impl Finding {
     pub const ORPHANS: &str = "orphan-spans";
     /// The rule for a fault of a server.
     pub const FAULTY_SERVER: &str = "faulty-server";
-    /// The evidence of a finding about the environment, which tests disturb on purpose. The released form keeps this mark too.
-    pub const INFORMATIONAL: &str = "informational";
-
-    /// Whether it fails no job, whatever its severity.
-    pub fn is_informational(&self) -> bool {
-        self.evidence.iter().any(|number| number.name == Self::INFORMATIONAL)
-    }
-
     /// Whether it fails a job with this threshold.
     pub fn reaches(&self, limit: Severity) -> bool {
-        self.severity >= limit && !self.is_informational()
+        self.severity >= limit && !self.is_informational
     }
 }
 

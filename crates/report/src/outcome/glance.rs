@@ -7,8 +7,6 @@ use std::collections::{BTreeMap, BTreeSet};
 #[derive(Clone, Debug, Default, PartialEq)]
 #[doc(hidden)]
 pub struct Glance {
-    /// By the id of an exhibited trace: the first letter of the status of each span, for which the released `ShownSpan` has no field.
-    pub statuses: BTreeMap<String, String>,
     /// By the id of an exhibited trace: the service and the title of the span that handles its request.
     pub requests: BTreeMap<String, [String; 2]>,
     /// By the id of an exhibited trace: the ids of its spans that match the search. `None` if they are not known.

@@ -117,7 +117,6 @@ impl Analysis {
         other.trace_coverage.into_iter().for_each(|coverage| self.cover(coverage));
         join(&mut self.findings, other.findings, |finding| std::cmp::Reverse((finding.severity, finding.count)));
         join(&mut self.root_causes, other.root_causes, |cause| std::cmp::Reverse((cause.score * 1e9) as i64));
-        join(&mut self.quotations, other.quotations, |_| ());
         (1..).zip(&mut self.root_causes).for_each(|(rank, cause)| cause.rank = rank);
     }
 }

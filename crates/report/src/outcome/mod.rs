@@ -55,8 +55,7 @@ pub use analysis::{
 };
 pub use change::{Aspect, CallChange, CallStats, ChangeKind, Changes, Distinction, Interval, Timeline, TraceGroup};
 pub use check::{
-    CheckResult, Circumstances, Conclusion, LevelAnswer, Measured, OperationStatus, Reason, ViolatingOperation,
-    Violation,
+    CheckResult, Circumstances, LevelAnswer, Measured, OperationStatus, Reason, ViolatingOperation, Violation,
 };
 #[doc(hidden)]
 pub use clocks::{Causality, ClockComparison, ClockEntry, ComparedSpan, Diagrams, EventClock, OrderClocks, SpaceTime};
@@ -65,6 +64,7 @@ pub use closing::Closing;
 #[doc(hidden)]
 pub use completeness::Completeness;
 pub use conclusion::AnomalyIds;
+pub use conclusion::Headline;
 pub use coverage::{Coverage, Judge, Omission, OmissionEffect};
 #[doc(hidden)]
 pub use exhibit::{

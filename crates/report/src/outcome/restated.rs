@@ -35,7 +35,7 @@ impl Analysis {
     /// Whether a list of findings can omit this one: it can fail no run, and the finding of a cause says the same.
     #[doc(hidden)]
     pub fn is_redundant(&self, finding: &Finding) -> bool {
-        finding.is_informational() && self.findings.iter().any(|other| finding.is_restated_by(other))
+        finding.is_informational && self.findings.iter().any(|other| finding.is_restated_by(other))
     }
 
     /// The causes that are not the fault of a server with a finding of its own.

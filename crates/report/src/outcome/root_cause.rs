@@ -1,6 +1,6 @@
 //! Suspected root causes, and the traces that were compared to find them.
 
-use super::{Evidence, SpanRef};
+use super::{Evidence, Quotation, SpanRef};
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 
@@ -15,6 +15,9 @@ pub struct RootCause {
     pub operation: Option<String>,
     /// The affected instances, if other instances of the service are not affected.
     pub instance: Option<String>,
+    /// Whether the instance is a whole zone.
+    #[serde(skip)]
+    pub is_zone: bool,
     /// The other service, if only the connection between the two is affected.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub connection: Option<String>,
@@ -30,6 +33,10 @@ pub struct RootCause {
     pub fault: Option<String>,
     /// What changed, as a sentence whose subject is the service.
     pub reason: String,
+    /// What the reason quotes, as in a finding.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    #[schemars(skip)]
+    pub quotations: Vec<Quotation>,
     /// The start of the first span of the period in which it was seen, in nanoseconds since the Unix epoch.
     #[serde(default)]
     pub onset_ns: Option<u64>,
@@ -55,9 +62,6 @@ impl RootCause {
     /// The fault of a service that is not slower, but asks for more or is asked for more.
     #[doc(hidden)]
     pub const MORE_WORK: &str = "more-work";
-    /// How the `instance` begins if the suspect is a zone.
-    #[doc(hidden)]
-    pub const ZONE: &str = "zone ";
 }
 
 /// The slow or failed traces that a suspect explains, of the root operation with the most of them.
@@ -145,11 +149,5 @@ impl RootCause {
     #[doc(hidden)]
     pub fn fingerprint(&self, rule: &str) -> String {
         super::fingerprint(&[rule, &self.service, self.instance.as_deref().unwrap_or_default()])
-    }
-
-    /// Whether its instance is a whole zone.
-    #[doc(hidden)]
-    pub fn is_zone(&self) -> bool {
-        self.instance.as_ref().is_some_and(|name| name.starts_with(Self::ZONE))
     }
 }

@@ -196,7 +196,7 @@ impl Report {
     fn weigh_finding<'a>(&'a self, finding: &'a Finding) -> Problem<'a> {
         let weight = match self.fail_on {
             Some(limit) if finding.reaches(limit) => Weight::Counts,
-            None if self.gate.is_none() && !finding.is_informational() => Weight::Found,
+            None if self.gate.is_none() && !finding.is_informational => Weight::Found,
             _ => Weight::Tolerated,
         };
         self.excused(Problem { source: Source::Finding(finding), answer: Answer::Violated, weight, entry: None })

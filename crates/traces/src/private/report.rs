@@ -23,9 +23,8 @@ impl Privacy {
         for finding in &mut report.analysis.findings {
             finding.title = self.sentence(&finding.title, &take(&mut finding.quotations));
         }
-        let quotations = take(&mut report.analysis.quotations);
         for cause in &mut report.analysis.root_causes {
-            cause.reason = self.sentence(&cause.reason, &quotations);
+            cause.reason = self.sentence(&cause.reason, &take(&mut cause.quotations));
         }
 
         if self.shows_values {

@@ -21,7 +21,7 @@ mod text;
 
 pub use commands::KEY_COLUMN;
 pub(crate) use languages::{masked_shape, replace_values};
-pub use required::{Clause, ColumnTest, Predicate, RequiredConditions, TableColumn};
+pub use required::{ColumnTest, Disjunction, Predicate, RequiredConditions, TableColumn};
 pub use schema::DatabaseSchema;
 pub use template::*;
 pub use text::{replace_literals, shape, summary};

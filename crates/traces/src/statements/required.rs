@@ -74,8 +74,8 @@ pub struct Predicate {
 }
 
 /// A row must meet one of these.
-pub type Clause = BTreeSet<Predicate>;
-type Clauses = BTreeSet<Clause>;
+pub type Disjunction = BTreeSet<Predicate>;
+type Clauses = BTreeSet<Disjunction>;
 
 /// What selects the rows of a statement.
 #[derive(Debug, Default)]
@@ -456,7 +456,7 @@ fn any_column_of(rows: &Rows) -> TableColumn {
 
 /// A term without columns, such as `1 = 1`, requires nothing.
 fn one_of(columns: impl IntoIterator<Item = TableColumn>, test: ColumnTest) -> Clauses {
-    let clause: Clause = columns.into_iter().map(|column| Predicate { column, test }).collect();
+    let clause: Disjunction = columns.into_iter().map(|column| Predicate { column, test }).collect();
     (!clause.is_empty()).then_some(clause).into_iter().collect()
 }
 
@@ -474,6 +474,7 @@ fn either(one: &Clauses, other: &Clauses) -> Clauses {
 
 /// Without the clauses that follow from others.
 fn simplified(clauses: &Clauses) -> Clauses {
-    let follows = |clause: &Clause| clauses.iter().any(|other| other.len() < clause.len() && other.is_subset(clause));
+    let follows =
+        |clause: &Disjunction| clauses.iter().any(|other| other.len() < clause.len() && other.is_subset(clause));
     clauses.iter().filter(|clause| !follows(clause)).cloned().collect()
 }

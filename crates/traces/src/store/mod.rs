@@ -51,7 +51,7 @@ pub use lists::Lists;
 pub use logs::LogKeys;
 #[doc(hidden)]
 pub use logs::{OmittedLogs, SpanLog, SpanLogs};
-pub use order::{Drawing, DrawnEdge, EventName, FlameStacks, Flames, LocatedEvent, OrderedEvent};
+pub use order::{Drawing, DrawnEdge, EventName, FlameStacks, Flames, OrderedEvent};
 #[doc(hidden)]
 pub use outline::{OUTLINE_RULES, OutlineBuilder};
 pub use position::{PositionUnit, ReadPosition};

@@ -13,7 +13,7 @@ pub enum EventName<'a> {
 }
 
 /// An event with its vector and Lamport clocks.
-#[derive(Clone, Debug, PartialEq, Eq)]
+#[derive(Clone, Debug)]
 pub struct OrderedEvent<'a> {
     /// Identifies the event.
     pub name: EventName<'a>,
@@ -32,12 +32,7 @@ pub struct OrderedEvent<'a> {
     pub lamport: u64,
     /// Whether all events that happen before this one were recorded. If not, the clocks are lower bounds.
     pub complete: bool,
-}
-
-/// An event with its origin, for which the released [`OrderedEvent`] has no fields.
-#[doc(hidden)]
-pub struct LocatedEvent<'a> {
-    pub event: OrderedEvent<'a>,
+    /// The span that has the event.
     pub span: StoredSpan<'a>,
 }
 

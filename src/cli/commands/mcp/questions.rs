@@ -169,7 +169,8 @@ pub(super) fn find_differences(question: &Question<'_>) -> Result<String, String
     }
 
     let mut options = DiffOptions { filter: scope.filter.clone(), ..DiffOptions::default() };
-    let context = explorer.context_for(scope)?.searching(&mut options.filter, &explorer.inputs.paths);
+    explorer.check_public(&scope.query())?;
+    let context = explorer.context.clone().searching(&mut options.filter, &explorer.inputs.paths);
     let report = pipeline::diff_paths(base.as_slice(), &explorer.inputs, &options, &|_| {}, &context);
 
     let report = explorer.concealed(report, &context)?;

@@ -54,7 +54,7 @@ pub(super) fn setup(path: &Path, args: &Arguments) -> Result<Setup, String> {
     trial.varies_contention = args.trial.keys.is_none();
 
     let test = args.trial.test_of(&workload, trial)?;
-    Ok(Setup { test, cluster: Box::new(cluster), source: workload.source, caveat: None, warning: workload.warning })
+    Ok(Setup { test, cluster: Box::new(cluster), source: workload.source, caveat: None })
 }
 
 /// `all` may stand among other ids, and has only the faults for which there are enough nodes.

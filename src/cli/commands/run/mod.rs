@@ -98,8 +98,6 @@ struct Setup {
     source: Box<dyn OperationSource>,
     /// What to say if it finds nothing, such as that a known bug was enabled.
     caveat: Option<String>,
-    /// What to say with any verdict.
-    warning: Option<String>,
 }
 
 pub(in crate::cli) fn run(args: &Arguments, global: &Global) -> Result<u8, String> {
@@ -110,7 +108,7 @@ pub(in crate::cli) fn run(args: &Arguments, global: &Global) -> Result<u8, Strin
 }
 
 fn perform(setup: Setup, args: &Arguments, context: &Context) -> Result<Report, String> {
-    let Setup { test, mut cluster, source, caveat, warning } = setup;
+    let Setup { test, mut cluster, source, caveat } = setup;
     if args.shrink.is_some() {
         let out = &test.trial.out;
         OutFolder::check(out, &[schedule::FILE_NAME]).map_err(|error| format!("{}: {error}", out.display()))?;
@@ -126,7 +124,6 @@ fn perform(setup: Setup, args: &Arguments, context: &Context) -> Result<Report, 
     let to_shrink = args.shrink.map(|budget| (budget, run.clone()));
     let mut report = trial::check(&test, run, context);
     let history = test.trial.out.join(causet_harness::runner::HISTORY_FILE).display().to_string();
-    report.remark(&history, RemarkKind::Warning, warning);
     if matches!(report.answer(), Some(Answer::Holds | Answer::Unknown)) {
         report.remark(&history, RemarkKind::Warning, caveat);
     }
@@ -221,7 +218,7 @@ fn system(id: &str, args: &Arguments) -> Result<Setup, String> {
     let source = workloads::SystemWorkload::new(about, *workload, args.trial.keys.unwrap_or(5));
     let test = args.trial.with_model(ClusterTest::new(trial, workload.id, guarantee))?;
     let caveat = cluster.mutant.map(|mutant| causet_lab::known_bug::missed_bug_hint(id, mutant));
-    Ok(Setup { test, cluster: Box::new(cluster), source: Box::new(source), caveat, warning: None })
+    Ok(Setup { test, cluster: Box::new(cluster), source: Box::new(source), caveat })
 }
 
 fn program(args: &Arguments) -> Result<Setup, String> {
@@ -249,5 +246,5 @@ fn program(args: &Arguments) -> Result<Setup, String> {
     let is_strict = |property: &String| ["linearizable", "strict-serializable"].contains(&property.as_str());
     cluster.clients_move =
         matches!(&test.guarantee, Guarantee::Properties { properties, .. } if properties.iter().all(is_strict));
-    Ok(Setup { test, cluster: Box::new(cluster), source, caveat: None, warning: None })
+    Ok(Setup { test, cluster: Box::new(cluster), source, caveat: None })
 }

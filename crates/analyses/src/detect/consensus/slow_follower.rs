@@ -83,19 +83,22 @@ fn slow_nodes(tally: &Tally, part: &str, thresholds: &Thresholds) -> Vec<Finding
             && delay >= thresholds.get("least-delay")
             && delay >= thresholds.get("factor") * others;
         let lag = format!("{} after the first node (median)", duration((delay * 1e6) as u64));
-        let mut evidence = vec![
+        let evidence = vec![
             Evidence { baseline: Some(others), ..evidence("delay-median", delay, "ms") },
             evidence("acknowledgments", counts.calls as f64, "entries"),
         ];
         let (severity, title) = if part == SERIES {
-            evidence.push(informational());
             (Severity::Low, format!("{node} sent {} in a row {lag}", counted(counts.calls, "acknowledgment")))
         } else {
             let severity = if delay >= thresholds.get("high-delay") { Severity::High } else { Severity::Medium };
             (severity, format!("{node} acknowledges entries {lag}"))
         };
         let found = of_service(&DETECTOR, service, counts, (severity, title, evidence));
-        is_slow.then(|| Finding { fingerprint: fingerprint(&["slow-follower", service, node]), ..found })
+        is_slow.then(|| Finding {
+            is_informational: part == SERIES,
+            fingerprint: fingerprint(&["slow-follower", service, node]),
+            ..found
+        })
     };
 
     tally.0.iter().filter(|(key, _)| key[2] == part).filter_map(slow).collect()

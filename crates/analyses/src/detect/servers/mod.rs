@@ -184,16 +184,14 @@ fn finding(fault: &ServerFault) -> Finding {
 
 /// Adds a finding for each fault, before the others of its severity. Informational findings count if the settings give them a severity.
 pub fn add_server_findings(account: Option<&ServerAccount>, settings: &Settings, findings: &mut Vec<Finding>) {
-    let mut added: Vec<Finding> = account.iter().flat_map(|account| &account.faults).map(finding).collect();
-    for finding in &mut added {
-        finding.evidence.push(super::group::informational());
-    }
-    added.extend(findings.extract_if(.., |finding| finding.is_informational()));
+    let faults = account.iter().flat_map(|account| &account.faults);
+    let mut added = Vec::from_iter(faults.map(|fault| Finding { is_informational: true, ..finding(fault) }));
+    added.extend(findings.extract_if(.., |finding| finding.is_informational));
 
     for mut finding in added.into_iter().rev() {
         if let Some(severity) = settings.fault_severity() {
             finding.severity = severity;
-            finding.evidence.retain(|number| number.name != Finding::INFORMATIONAL);
+            finding.is_informational = false;
         }
         let place = findings.iter().rposition(|other| other.severity > finding.severity).map_or(0, |last| last + 1);
         findings.insert(place, finding);

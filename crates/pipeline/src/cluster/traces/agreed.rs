@@ -74,7 +74,8 @@ impl Side {
         names.set_synopsis(&Default::default());
         filter.count_from(all.latest);
         filter.select(&names)?;
-        Ok((Self { renaming, filter, names_for_conditions: None }, names))
+        let names_for_conditions = (!filter.conditions.is_empty()).then(|| all.clone());
+        Ok((Self { renaming, filter, names_for_conditions }, names))
     }
 
     fn selected_traces(&self, recorded: &SpanStore, context: &Context) -> Result<SelectedTraces, String> {
@@ -83,7 +84,7 @@ impl Side {
         // A name that only other partitions have is no mistake.
         let mut excerpt = recorded.clone();
         excerpt.set_synopsis(&Arc::new(names.clone()));
-        context.selected_traces(&excerpt)
+        self.filter.selected_traces(&excerpt, context)
     }
 }
 
@@ -157,16 +158,12 @@ impl Agreed {
             let operations: Vec<_> = reference.iter().map(|span| [span.service_text(), span.name_text()]).collect();
             if job.is_diff { shared.clone() } else { shared.for_side(own).like(operations.iter().copied()) }
         };
-        let (mut normal, names) =
+        let (normal, names) =
             Side::new(&all[usize::from(!shares_inputs)], &filter.of_window().unwrap_or(filter), |own| {
                 renaming(own, &SpanStore::default())
             })?;
-        let (mut suspect, _) = Side::new(&all[0], &suspect_filter, |own| renaming(own, &names))?;
+        let (suspect, _) = Side::new(&all[0], &suspect_filter, |own| renaming(own, &names))?;
 
-        if !context.conditions().is_empty() {
-            suspect.names_for_conditions = Some(all[0].clone());
-            normal.names_for_conditions = job.is_diff.then(|| all[usize::from(!shares_inputs)].clone());
-        }
         // Both sides have the same share, so that their rates can be compared.
         let spans = survey.contents.iter().map(|split| u128::from(split.spans)).sum::<u128>().max(1);
         Ok(Self {
@@ -204,7 +201,7 @@ impl Agreed {
 
     /// Compares the traces of the sample that conditions select with its other traces.
     pub(super) fn contrast(&self, sample: &SpanStore, context: &Context) -> Result<Option<SelectionContrast>, String> {
-        if self.is_diff || context.conditions().is_empty() {
+        if self.is_diff || self.sides[0].filter.conditions.is_empty() {
             return Ok(None);
         }
         let side = &self.sides[0];
@@ -238,7 +235,7 @@ impl Agreed {
         if let Cow::Owned(repaired) = repaired.store {
             store = repaired;
         }
-        if !filter.is_empty() || !selected.is_everything() || self.divider.is_some() {
+        if !filter.is_empty() || self.divider.is_some() {
             let mut selection = selected.narrow(filter.select_in_part(&store)?, &store, filter);
             if let Some(divider) = &self.divider {
                 let ([base, head], mixed) = divider.divide((&store, &selection.keep), filter);

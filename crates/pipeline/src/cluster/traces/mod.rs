@@ -37,7 +37,7 @@ use questions::Side;
 use scatter::{Scattered, scatter};
 use serde::{Deserialize, Serialize};
 use std::collections::BTreeSet;
-use tasks::{Concluded, Counted, RELATED, SAMPLE, Surveyed};
+use tasks::{Counted, LastAnswer, RELATED, SAMPLE, Surveyed};
 
 const BY_TRACE: Source = Source::Shuffle(0);
 const BY_KIND: Source = Source::Shuffle(1);
@@ -141,7 +141,7 @@ pub(super) fn analysis(
     }
 
     let Folded { mut suspect, mut normal, contrast } = folded;
-    if !job.filter.is_empty() || !context.conditions().is_empty() || job.by.is_some() {
+    if !job.filter.is_empty() || job.by.is_some() {
         let mut account = std::mem::take(&mut suspect.preparation.filtered);
         job.filter.check_window(&account)?;
         if job.is_diff {
@@ -174,7 +174,7 @@ pub(super) fn analysis(
     }
     let baseline = if agreed.has_reference { Baseline::of(&normal.survey) } else { Baseline::default() };
     suspect.survey.conclude(baseline, policy, &Unconfigured, context, &mut report);
-    report.selection_values = contrast.map(|contrast| contrast.explain(&mut report.analysis, context));
+    report.selection_values = contrast.map(|contrast| contrast.explain(&mut report.analysis, &job.filter, context));
     Ok(report)
 }
 
@@ -210,7 +210,7 @@ fn count(
         .unzip();
     let thinned = "root causes compare smaller samples of durations than they would with more memory";
     report.remark("--max-memory", RemarkKind::Assumption, (is_thinned == Some(true)).then(|| thinned.to_owned()));
-    let (mut round, mut all) = (Round { order: Vec::new(), source: BY_KIND, partitions: 0 }, Vec::<Concluded>::new());
+    let (mut round, mut all) = (Round { order: Vec::new(), source: BY_KIND, partitions: 0 }, Vec::<LastAnswer>::new());
     if let Some(engine) = engine.local() {
         engine.each_task(&round, |task| {
             tasks::conclude(agreed, counts.as_ref(), job.options, task).map(|one| all.push(one))

@@ -64,7 +64,7 @@ impl Surveyed {
 
 /// What a task of the last round says.
 #[derive(Default, Serialize, Deserialize)]
-pub(super) struct Concluded {
+pub(super) struct LastAnswer {
     pub contrast: Option<SelectionContrast>,
     pub received: u64,
     pub related: Surveyed,
@@ -143,10 +143,10 @@ pub(super) fn conclude(
     counts: Option<&Counts>,
     options: &AnalyzeOptions,
     task: &Task<'_>,
-) -> Result<Concluded, String> {
+) -> Result<LastAnswer, String> {
     let [read, normal] = [false, true].map(|is_reference| decode(task, is_reference, &[]));
     let (read, normal) = (read?.store, normal?.store);
-    let mut concluded = Concluded { received: (read.len() + normal.len()) as u64, ..Concluded::default() };
+    let mut concluded = LastAnswer { received: (read.len() + normal.len()) as u64, ..LastAnswer::default() };
     if task.number == RELATED {
         drop(normal);
         concluded.related = Surveyed::of(read, agreed, options, task)?.0;
@@ -169,7 +169,7 @@ pub(super) fn conclude(
             task.context.exhibit_traces(&sample, &report);
         }
         if let Some(counts) = counts {
-            counts.compare(sample, explained(policy.purpose, task.context), &mut concluded.analysis);
+            counts.compare(sample, explained(policy.purpose, policy.filter), &mut concluded.analysis);
         }
     }
     task.unless_stopped()?;

@@ -4,7 +4,7 @@
 use super::lanes::process_name;
 use crate::causal::exact::Tree;
 use crate::causal::graph::{CausalGraph, EventId};
-use crate::store::{EventName, LocatedEvent, OrderedEvent, SpanStore, StoredSpan};
+use crate::store::{EventName, OrderedEvent, SpanStore, StoredSpan};
 use foldhash::HashMap;
 
 /// Lamport and vector clocks that follow from certain edges alone, for every event of a graph.
@@ -49,12 +49,6 @@ impl<'a> SpanOrder<'a> {
 
     /// All events, in a linear extension of the causal order.
     pub fn rows(&self) -> impl Iterator<Item = OrderedEvent<'_>> {
-        self.located_rows().map(|row| row.event)
-    }
-
-    /// The rows with their spans.
-    #[doc(hidden)]
-    pub fn located_rows(&self) -> impl Iterator<Item = LocatedEvent<'_>> {
         let mut order: Vec<EventId> = self.graph.events().collect();
         order.sort_by_key(|event| (self.lamport[event.index()], *event));
         order.into_iter().map(|event| {
@@ -65,7 +59,7 @@ impl<'a> SpanOrder<'a> {
             let at = known.partition_point(|(lane, _)| (*lane as usize) < span);
             known.insert(at, (span as u32, seq));
             let SpanLane { node, incarnation, .. } = &self.lanes[span];
-            let ordered = OrderedEvent {
+            OrderedEvent {
                 name: EventName::Number(event.index() as i64 + 1),
                 text: format!("{} {}", self.store.span(span).name_text(), self.graph.label(self.store, event)),
                 node,
@@ -74,8 +68,8 @@ impl<'a> SpanOrder<'a> {
                 vector: known.into_iter().map(|(lane, seq)| (&*self.lanes[lane as usize].key, seq.into())).collect(),
                 lamport: self.lamport[event.index()],
                 complete: self.complete[event.index()],
-            };
-            LocatedEvent { event: ordered, span: self.store.span(span) }
+                span: self.store.span(span),
+            }
         })
     }
 }

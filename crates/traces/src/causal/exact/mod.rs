@@ -39,7 +39,7 @@ pub(super) use tree::Tree;
 
 use super::diagnose::Diagnosis;
 use super::relation::Relation;
-use crate::store::{EventName, LocatedEvent, OrderedEvent, Rows, SpanStore};
+use crate::store::{EventName, OrderedEvent, Rows, SpanStore};
 use causet_checkers::order::Sort;
 use order::Hole;
 
@@ -324,17 +324,11 @@ impl ExactOrder {
 
     /// All events with their clocks, in a linear extension of the causal order.
     pub fn rows<'a>(&'a self, store: &'a SpanStore) -> impl Iterator<Item = OrderedEvent<'a>> {
-        self.located_rows(store).map(|row| row.event)
-    }
-
-    /// The rows with their spans.
-    #[doc(hidden)]
-    pub fn located_rows<'a>(&'a self, store: &'a SpanStore) -> impl Iterator<Item = LocatedEvent<'a>> {
         let mut order: Vec<ExactEvent> = self.events().collect();
         order.order_by_key(|event| (self.lamport(*event), *event));
         order.into_iter().map(|event| {
             let lane = &self.lanes[self.lane(event)];
-            let ordered = OrderedEvent {
+            OrderedEvent {
                 name: match self.id(event) {
                     Id::Number(number) => EventName::Number(*number),
                     Id::Text(text) => EventName::Text(text),
@@ -349,8 +343,8 @@ impl ExactOrder {
                 vector: self.vector(event).into_iter().map(|(lane, seq)| (&*self.lanes[lane].name, seq)).collect(),
                 lamport: self.lamport(event),
                 complete: self.knows_its_past(event),
-            };
-            LocatedEvent { event: ordered, span: store.span(self.span(event)) }
+                span: store.span(self.span(event)),
+            }
         })
     }
 

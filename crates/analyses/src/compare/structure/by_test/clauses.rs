@@ -4,7 +4,7 @@
 
 use super::behavior::Query;
 use causet_traces::ids::without_id_words;
-use causet_traces::statements::{Clause, ColumnTest, Predicate, TableColumn};
+use causet_traces::statements::{ColumnTest, Disjunction, Predicate, TableColumn};
 
 /// Without the schema, this column is taken for the primary key.
 pub(super) const KEY: &str = "id";
@@ -27,7 +27,7 @@ pub(super) fn spell_column(column: &TableColumn, own_table: &str) -> String {
     if column.table == own_table { name } else { format!("{}.{name}", spell_name(&without_id_words(&column.table))) }
 }
 
-pub(super) fn spell_clause(clause: &Clause, own_table: &str) -> String {
+pub(super) fn spell_clause(clause: &Disjunction, own_table: &str) -> String {
     let predicates = clause.iter().map(|predicate| {
         let suffix = SUFFIXES.iter().find(|(test, _)| *test == predicate.test).map_or("", |(_, suffix)| suffix);
         spell_column(&predicate.column, own_table) + suffix
@@ -40,7 +40,7 @@ fn column(text: &str, own_table: &str) -> TableColumn {
     TableColumn { table: table.to_owned(), name: name.to_owned() }
 }
 
-fn clause(text: &str, own_table: &str) -> Clause {
+fn clause(text: &str, own_table: &str) -> Disjunction {
     let predicates = text.split('|').map(|text| {
         let suffixed = SUFFIXES.iter().find_map(|(test, suffix)| Some((text.strip_suffix(suffix)?, *test)));
         let (name, test) = suffixed.unwrap_or((text, ColumnTest::Matches));
@@ -50,15 +50,15 @@ fn clause(text: &str, own_table: &str) -> Clause {
 }
 
 /// The column of a clause that is a single equality.
-pub(super) fn matched_column(clause: &Clause) -> Option<&TableColumn> {
+pub(super) fn matched_column(clause: &Disjunction) -> Option<&TableColumn> {
     clause.first().filter(|only| clause.len() == 1 && only.test == ColumnTest::Matches).map(|only| &only.column)
 }
 
 /// What selects the rows of a statement.
 pub(super) struct Selection<'a> {
     pub table: &'a str,
-    pub clauses: Vec<Clause>,
-    pub attached: Vec<Clause>,
+    pub clauses: Vec<Disjunction>,
+    pub attached: Vec<Disjunction>,
     pub joins: Vec<[TableColumn; 2]>,
     pub batch_keys: Vec<TableColumn>,
 }
@@ -81,7 +81,7 @@ impl<'a> Selection<'a> {
     }
 
     /// Whether all its rows meet a clause.
-    pub(super) fn implies(&self, clause: &Clause) -> bool {
+    pub(super) fn implies(&self, clause: &Disjunction) -> bool {
         let only_exists = matched_column(clause).filter(|column| column.name == TableColumn::ANY);
         only_exists.is_some_and(|column| self.joins_table(&column.table))
             || self
@@ -91,7 +91,7 @@ impl<'a> Selection<'a> {
     }
 
     /// Its clauses that the rows of another statement need not meet.
-    pub(super) fn beyond(&self, other: &Selection<'_>) -> Vec<&Clause> {
+    pub(super) fn beyond(&self, other: &Selection<'_>) -> Vec<&Disjunction> {
         self.clauses.iter().filter(|clause| !other.implies(clause)).collect()
     }
 

@@ -5,7 +5,7 @@ use super::clauses::{KEY, Selection, matched_column, spell_clause, spell_column}
 use super::lineage::{Lineages, Succession};
 use super::rules::{CacheFills, Difference, list};
 use causet_report::outcome::TestChangeKind;
-use causet_traces::statements::{Clause, ColumnTest, Predicate, TableColumn};
+use causet_traces::statements::{ColumnTest, Disjunction, Predicate, TableColumn};
 use std::collections::BTreeSet;
 
 impl<'a> Lineages<'a> {
@@ -67,7 +67,7 @@ impl<'a> Lineages<'a> {
     }
 
     /// Whether a condition on a joined table is now that of a read of its own, which supplies the key of the former join.
-    fn is_split_off(&self, clause: &Clause, old: &Selection<'_>, new: &Selection<'_>) -> bool {
+    fn is_split_off(&self, clause: &Disjunction, old: &Selection<'_>, new: &Selection<'_>) -> bool {
         let keys = new.beyond(old).into_iter().filter_map(matched_column);
         let sources: BTreeSet<&str> = keys.flat_map(|key| old.partners(key)).map(|source| &*source.table).collect();
 
@@ -126,12 +126,12 @@ fn lost_in_part<'a>(pair: &Succession<'a>, old: &Selection<'_>, new: &Selection<
             && !new.implies(clause)
             && clause.iter().all(|predicate| new.joins_table(&predicate.column.table))
     });
-    let has_same_part = |clause: &&Clause| {
+    let has_same_part = |clause: &&Disjunction| {
         let is_own = |column: &TableColumn| clause.iter().any(|each| each.column.table == column.table);
         let remaining = old.joins.iter().filter(|join| join.iter().all(|column| new.reads(&column.table)));
         remaining.filter(|join| join.iter().any(is_own)).all(|join| new.joins.contains(join))
     };
-    let lost: Vec<&Clause> = lost.filter(has_same_part).collect();
+    let lost: Vec<&Disjunction> = lost.filter(has_same_part).collect();
 
     (!lost.is_empty()).then(|| {
         let text = no_longer_filters(new.table, &lost) + " in a part of the statement";
@@ -161,11 +161,11 @@ fn lost_join<'a>(pair: &Succession<'a>) -> Option<Difference<'a>> {
     Some(Difference::new(TestChangeKind::LostCondition, text, Some(&pair.new.statement)).doubtful_if(!pair.is_certain))
 }
 
-fn matching(column: &TableColumn) -> Clause {
-    Clause::from([Predicate { column: column.clone(), test: ColumnTest::Matches }])
+fn matching(column: &TableColumn) -> Disjunction {
+    Disjunction::from([Predicate { column: column.clone(), test: ColumnTest::Matches }])
 }
 
-fn no_longer_filters(table: &str, lost: &[&Clause]) -> String {
+fn no_longer_filters(table: &str, lost: &[&Disjunction]) -> String {
     let names = lost.iter().map(|clause| {
         let columns = clause.iter().map(|Predicate { column, .. }| match &*column.table {
             TableColumn::ANY => column.name.clone(),
