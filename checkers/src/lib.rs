@@ -30,6 +30,7 @@
 //! pool). Results do not depend on the number of threads.
 
 pub mod budget;
+mod doubt;
 pub mod explain;
 pub mod history;
 mod intern;
@@ -50,7 +51,9 @@ pub mod vocabulary;
 
 pub use budget::Shrink;
 #[doc(hidden)]
-pub use query::{Caveat, CaveatCause, PlainHistory, PromiseError, Promised, PromisedHistory, names, separate_starts};
+pub use doubt::Doubt;
+#[doc(hidden)]
+pub use query::{Caveat, PlainHistory, PromiseError, Promised, PromisedHistory, names, separate_starts};
 pub use query::{ClockBounds, Clocks, CustomModel, HappensBefore, Prepared, Query, QueryError, Replay};
 pub use suggest::{no_such, suggest};
 pub use verdict::Outcome;

@@ -48,7 +48,7 @@ pub use promises::{PromiseError, Promised, PromisedHistory};
 #[doc(hidden)]
 pub use redis::PlainHistory;
 pub use replay::Replay;
-pub use warnings::{Caveat, CaveatCause};
+pub use warnings::Caveat;
 
 use crate::budget::{Budget, Shrink};
 use crate::explain::{Style, text};

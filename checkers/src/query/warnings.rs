@@ -2,39 +2,20 @@
 
 use super::{Prepared, Query, prepare, spelling};
 use crate::budget::Shrink;
+use crate::doubt::Doubt::{self, *};
 use crate::explain::words;
 use crate::history::{Action, OPEN, Operation, Status, Value};
 use crate::properties::{self, Subject, TimeUse, invariants};
 use crate::verdict::Verdict;
 use crate::vocabulary::is_unset;
-use CaveatCause::*;
 
 /// Something that a reader of a verdict should know.
 #[derive(Clone, Debug)]
 pub struct Caveat {
     #[doc(hidden)]
-    pub cause: CaveatCause,
+    pub cause: Doubt,
     /// One sentence.
     pub text: String,
-}
-
-#[derive(Clone, Copy, Debug, PartialEq, Eq)]
-#[doc(hidden)]
-pub enum CaveatCause {
-    Sampled,
-    NothingTested,
-    EqualTimes,
-    UncheckedResults,
-    UncheckedOperations,
-    ToleratedAnomaly,
-    UnknownStart,
-    RefusedChanges,
-    StoredResults,
-    MissingCommands,
-    Retries,
-    UncheckedLevel,
-    UncheckedOrder,
-    UnmergedClients,
 }
 
 /// Jepsen's name for `unordered-queue`. Others take it for a FIFO queue.
@@ -51,7 +32,7 @@ impl Caveat {
     }
 }
 
-impl CaveatCause {
+impl Doubt {
     fn says(self, text: impl Into<String>) -> Caveat {
         Caveat { cause: self, text: text.into() }
     }

@@ -6,6 +6,7 @@ use crate::cli::ids::Ids;
 use crate::cli::output::print;
 use crate::cli::registries::{self, Page};
 use causet_render::OWN_RULES;
+use causet_report::outcome::Doubt;
 use causet_report::registry::no_such;
 use clap::CommandFactory;
 
@@ -35,7 +36,8 @@ pub(in crate::cli) fn run(args: &Arguments) -> Result<u8, String> {
     let found: Vec<&(String, Page)> =
         entries.iter().filter(|(path, page)| page.id == args.id || *path == args.id).collect();
     let Some(((_, page), others)) = found.split_first() else {
-        let rows = own_rule(&args.id).into_iter().chain(definitions.iter().map(Definition::text));
+        let rows =
+            own_rule(&args.id).into_iter().chain(doubt(&args.id)).chain(definitions.iter().map(Definition::text));
         let rows = rows.collect::<Vec<_>>().join("\n");
         let command = format!("`{0}` is a command: see `causet {0} --help`", args.id);
         return match Cli::command().find_subcommand(&args.id) {
@@ -65,6 +67,16 @@ pub(in crate::cli) fn run(args: &Arguments) -> Result<u8, String> {
 fn own_rule(id: &str) -> Option<String> {
     let rule = OWN_RULES.iter().find(|rule| rule.id == id)?;
     Some(format!("# `{id}` (rule in reports for CI)\n\n- what holds if it passes: {}\n\n{}\n", rule.summary, rule.help))
+}
+
+/// What a doubt means, and what answers it.
+fn doubt(id: &str) -> Option<String> {
+    let doubt = Doubt::find(id)?;
+    let effect = match doubt.answer() {
+        Some(answer) => format!("If the verdict depends on that, it is unknown; {answer}."),
+        None => "That is a limit of such recordings, and does not change the verdict.".to_owned(),
+    };
+    Some(format!("# `{id}` (doubt)\n\n{} {effect}\n", doubt.sentence()))
 }
 
 /// What an invariant means in each system that has it.

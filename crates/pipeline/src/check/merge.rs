@@ -4,7 +4,7 @@
 use crate::Data;
 use causet_checkers::history::{Complete, Completion, History, HistoryBuilder, OPEN, Status};
 use causet_checkers::order::Sort;
-use causet_checkers::{Caveat, CaveatCause};
+use causet_checkers::{Caveat, Doubt};
 use causet_formats::UNNAMED_PROCESS;
 use causet_report::outcome::{InputAccount, RemarkKind};
 use causet_traces::store::ReadPosition;
@@ -175,6 +175,6 @@ impl SingleClients {
 
         let text = "this and another history have one process each; if they are of one run, \
             --merge (`merge = true` in a [[check]]) checks them together";
-        self.is_found.then(|| Caveat { cause: CaveatCause::UnmergedClients, text: text.to_owned() })
+        self.is_found.then(|| Caveat { cause: Doubt::UnmergedClients, text: text.to_owned() })
     }
 }

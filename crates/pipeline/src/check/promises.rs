@@ -8,7 +8,7 @@ use super::why::Checked;
 use crate::Context;
 use causet_checkers::history::{Declaration, History};
 use causet_checkers::properties::{self, implies};
-use causet_checkers::{Caveat, CaveatCause, PromisedHistory, models};
+use causet_checkers::{Caveat, Doubt, PromisedHistory, models};
 use causet_harness::runner::RunManifest;
 use causet_report::outcome::{Answer, CheckResult, Circumstances, Remark, RemarkKind, Report, Unknown};
 use causet_report::units::counted;
@@ -54,7 +54,7 @@ impl CheckOptions {
             report.remark(source.input, RemarkKind::Assumption, [text]);
 
             let text = format!("{} at a weak level not checked", counted(unchecked, "operation"));
-            let caveat = (unchecked > 0).then_some(Caveat { cause: CaveatCause::UncheckedLevel, text });
+            let caveat = (unchecked > 0).then_some(Caveat { cause: Doubt::UncheckedLevel, text });
             report.add_caveats(source.input, RemarkKind::Assumption, Vec::from_iter(caveat));
         } else {
             let about = Circumstances { property: "promise", ..self.circumstances(source) };
@@ -90,9 +90,10 @@ fn add_parts(mut parts: Vec<Report>, report: &mut Report) {
         parts.retain(|part| !is_empty(part));
     }
 
-    let is_tested = parts.iter().any(|part| !part.remarks.iter().any(Remark::says_nothing_was_tested));
+    let is_untested = |remark: &Remark| remark.cause == Some(Doubt::NothingTested);
+    let is_tested = parts.iter().any(|part| !part.remarks.iter().any(is_untested));
     for mut part in parts {
-        part.remarks.retain(|remark| !is_tested || !remark.says_nothing_was_tested());
+        part.remarks.retain(|remark| !is_tested || !is_untested(remark));
         part.errors.retain(|error| !report.errors.contains(error));
         report.append(part);
     }

@@ -7,13 +7,13 @@ use crate::context::memory;
 use crate::inputs::proviso::Proviso;
 use causet_checkers::history::{History, Loss, OPEN, Period, Recording, Value};
 use causet_checkers::models::Options;
-use causet_checkers::{Caveat, CaveatCause, PlainHistory, Prepared, Shrink};
+use causet_checkers::{Caveat, Doubt, PlainHistory, Prepared, Shrink};
 use causet_formats::json_value;
 use causet_gate::config::FailOn;
 use causet_report::outcome::{Answer, CheckResult, InputError, Reason, RemarkKind, Report, Unknown};
 use causet_report::units::counted;
 use causet_traces::calls::Family;
-use causet_traces::extract::{self, CommandNumbers, Doubt, Extraction, Scope};
+use causet_traces::extract::{self, CommandNumbers, Doubt as SpanDoubt, Extraction, Scope};
 use causet_traces::store::SpanStore;
 use std::collections::BTreeSet;
 
@@ -125,7 +125,7 @@ impl CheckOptions {
                 self.withhold(result, &history, &extraction.doubts, detail);
             }
             if let Some(missing) = losses.missing_operation.as_ref().filter(|_| !history.is_empty()) {
-                let anywhere = Doubt::unverified(0, Vec::new(), String::new());
+                let anywhere = SpanDoubt::unverified(0, Vec::new(), String::new());
                 self.withhold(result, &history, &[anywhere], format!("{missing}; `lenient` checks the rest"));
             }
             losses.warnings.extend(losses.warning_about(result));
@@ -167,13 +167,9 @@ impl CheckOptions {
 
         let text = format!("{} explained only by retries of `INCR` or `APPEND`", counted(keys.len() as u64, "key"));
         let detail = format!("{text}, or by writes that are not recorded; `lenient` accepts that");
-        self.withhold(result, history, &[Doubt::unverified(0, keys, String::new())], detail);
+        self.withhold(result, history, &[SpanDoubt::unverified(0, keys, String::new())], detail);
         if result.answer != Answer::Unknown {
-            report.add_caveats(
-                source.input,
-                RemarkKind::Assumption,
-                vec![Caveat { cause: CaveatCause::Retries, text }],
-            );
+            report.add_caveats(source.input, RemarkKind::Assumption, vec![Caveat { cause: Doubt::Retries, text }]);
         }
     }
 
@@ -203,7 +199,7 @@ impl CheckOptions {
         let Some(position) = plain.omitted_positions.first() else { return };
         let span = source.spans.map_or(*position, |spans| spans.span(*position as usize).id());
         let detail = format!("span {span:016x}: {}", PlainHistory::WHY_OMITTED);
-        let doubts = [Doubt::unverified(0, Vec::from_iter(plain.omitted_keys.iter().cloned()), String::new())];
+        let doubts = [SpanDoubt::unverified(0, Vec::from_iter(plain.omitted_keys.iter().cloned()), String::new())];
 
         // These keys may be violated, which `lenient` does not accept.
         let strict = Self { lenient: false, ..self.clone() };
@@ -221,7 +217,7 @@ impl CheckOptions {
         source: &Source<'_>,
         context: &Context,
         known: &[CheckResult],
-    ) -> Vec<Doubt> {
+    ) -> Vec<SpanDoubt> {
         if extraction.disputed().next().is_none() {
             return Vec::new();
         }
@@ -238,11 +234,11 @@ impl CheckOptions {
         let reason =
             "it has the status error, and its output does not fit the other operations; set `causet.op.status`";
         let disputed = extraction.disputed().filter(|(_, key)| is_new(key));
-        disputed.map(|(span, key)| Doubt::unverified(span, vec![key.clone()], reason.to_owned())).collect()
+        disputed.map(|(span, key)| SpanDoubt::unverified(span, vec![key.clone()], reason.to_owned())).collect()
     }
 
     /// Lists the keys in doubt as undecided, and takes back a verdict that they hold.
-    fn withhold(&self, result: &mut CheckResult, history: &History, doubts: &[Doubt], detail: String) {
+    fn withhold(&self, result: &mut CheckResult, history: &History, doubts: &[SpanDoubt], detail: String) {
         let mut keys: BTreeSet<&Value> =
             doubts.iter().flat_map(|doubt| &doubt.keys).filter(|key| !key.is_nil()).collect();
         let checked: BTreeSet<&Value> = history.operations().iter().map(|operation| &operation.key).collect();
@@ -290,7 +286,7 @@ fn missing_commands(numbers: &CommandNumbers, extraction: &Extraction, period: P
         .into_iter()
         .filter(|(count, ..)| *count > 0)
         .map(|(count, unit, what)| format!("{} {what}", counted(count, unit)));
-    texts.map(|text| Caveat { cause: CaveatCause::MissingCommands, text }).collect()
+    texts.map(|text| Caveat { cause: Doubt::MissingCommands, text }).collect()
 }
 
 /// The keys that do not hold; nil if a result that does not hold names none.

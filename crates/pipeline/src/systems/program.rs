@@ -5,7 +5,7 @@ use super::simulate::{
 };
 use crate::Context;
 use causet_checkers::Shrink;
-use causet_checkers::{Caveat, CaveatCause};
+use causet_checkers::{Caveat, Doubt};
 use causet_harness::maelstrom::{ProgramAudit, ProgramCoverage, SimulatedProgram};
 use causet_harness::runner::{MANIFEST_FILE, NODES_FOLDER, OutFolder, RunManifest};
 use causet_lab::{self as lab, Experiment, JudgedBy};
@@ -245,11 +245,11 @@ impl<'a> ProgramSimulation<'a> {
 /// What runs that pass have not tested.
 fn caveat(coverage: &ProgramCoverage) -> Option<Caveat> {
     let (cause, text) = if !coverage.has_written() {
-        (CaveatCause::NothingTested, NO_WRITE)
+        (Doubt::NothingTested, NO_WRITE)
     } else if coverage.declines_cas() {
-        (CaveatCause::RefusedChanges, CAS_DECLINED)
+        (Doubt::RefusedChanges, CAS_DECLINED)
     } else if coverage.lacks_cas() {
-        (CaveatCause::RefusedChanges, CAS_NOT_REPLAYED)
+        (Doubt::RefusedChanges, CAS_NOT_REPLAYED)
     } else {
         return None;
     };

@@ -271,7 +271,12 @@ fn results(out: &mut String, report: &Report, look: &Look) {
             put!(out, "    {}", lattice::measures(&result.measures));
         }
         lattice::text(out, &result.levels);
-        let is_explained = || report.remarks.iter().any(|it| it.input == result.input && it.is_about_unseen_commands());
+        let is_explained = || {
+            report
+                .remarks
+                .iter()
+                .any(|it| it.input == result.input && it.cause == Some(causet_report::outcome::Doubt::MissingCommands))
+        };
         if look.verbosity >= 0 && result.answer == Answer::Empty && is_of_traces(report, result) && !is_explained() {
             put!(
                 out,

@@ -1,6 +1,5 @@
 //! Adds remarks, repairs, unread fields and explanations to a report, each once.
 
-use super::remarks::RemarkCause;
 use super::{Answer, CheckResult, Remark, RemarkKind, Repair, Report, UnreadField, Why};
 use causet_checkers::Caveat;
 
@@ -14,8 +13,7 @@ impl Report {
 
     /// Adds the remarks of a checker.
     pub fn add_caveats(&mut self, input: &str, kind: RemarkKind, caveats: Vec<Caveat>) {
-        let remark =
-            |Caveat { cause, text }| Remark { input: input.to_owned(), kind, text, cause: Some(RemarkCause(cause)) };
+        let remark = |Caveat { cause, text }| Remark { input: input.to_owned(), kind, text, cause: Some(cause) };
         self.add_remarks(caveats.into_iter().map(remark));
     }
 

@@ -4,8 +4,9 @@
 //! result does not need the history.
 
 use super::conclusion::{Headlined, with_headlines};
+use super::doubt::DoubtId;
 use super::fault::FaultWindow;
-use super::{Answer, FaultDuring, OperationValue, Place, Unknown, fingerprint, stored};
+use super::{Answer, Doubt, FaultDuring, OperationValue, Place, Unknown, fingerprint, stored};
 use causet_checkers::explain::{description, etcd_words};
 use causet_checkers::history::commands::{SILENCE_STEP, SILENCE_SUSPECTED, SKEW_STEP, SKEW_SUSPECTED};
 use causet_checkers::history::{History, OPEN, Status, Value};
@@ -54,6 +55,10 @@ pub struct CheckResult {
     pub fingerprint: String,
     /// Why the verdict is unknown; otherwise null.
     pub cause: Option<Unknown>,
+    /// The open question that makes it unknown, or that remains if its violations are accepted.
+    #[serde(default, skip_serializing_if = "Option::is_none", with = "DoubtId")]
+    #[schemars(with = "Option<DoubtId>")]
+    pub doubt: Option<Doubt>,
     /// One counterexample for each key that violates the property.
     #[serde(serialize_with = "with_headlines", deserialize_with = "stored::violations")]
     #[schemars(with = "Vec<Headlined<'static>>")]

@@ -8,9 +8,11 @@
 //! | that 14 were not repeatable, with the effect `unknown` | unknown |
 //! | the same with the effect `named` | holds, and the end of the report names the 14 |
 //!
-//! A judge that has decided nothing never passes, unless the user has accepted that.
+//! A judge that has decided nothing never passes, unless the user has accepted that. Nor does one that has
+//! [asked](Coverage::ask) an open question.
 
-use super::Answer;
+use super::doubt::DoubtId;
+use super::{Answer, Doubt};
 use crate::units::{counted, show_count};
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
@@ -97,6 +99,10 @@ pub struct Omission {
     /// The reason at length, and what to do about it.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub detail: Option<String>,
+    /// The open question, if it is one.
+    #[serde(default, skip_serializing_if = "Option::is_none", with = "DoubtId")]
+    #[schemars(with = "Option<DoubtId>")]
+    pub doubt: Option<Doubt>,
 }
 
 /// The ground of a judge's verdict.
@@ -143,13 +149,13 @@ impl Coverage {
     pub fn omit(&mut self, count: u64, state: &str, effect: OmissionEffect) {
         if count > 0 {
             let reason = format!("{} {state}", counted(count, self.unit()));
-            self.rest.push(Omission { count, reason, effect, detail: None });
+            self.rest.push(Omission { count, reason, effect, detail: None, doubt: None });
         }
     }
 
     /// Adds a limit of the verdict that is no number of units.
     pub fn note(&mut self, reason: impl Into<String>, effect: OmissionEffect) {
-        self.rest.push(Omission { count: 0, reason: reason.into(), effect, detail: None });
+        self.rest.push(Omission { count: 0, reason: reason.into(), effect, detail: None, doubt: None });
     }
 
     /// Names a number of other things than units, if there are any, as in `2 operations without a response`.
@@ -165,7 +171,7 @@ impl Coverage {
             let reason =
                 format!("{} {state} ({})", counted(names.len() as u64, noun), first_names(names, NAMES_IN_REASON));
             let detail = (names.len() > NAMES_IN_REASON).then(|| first_names(names, NAMES_IN_DETAIL));
-            self.rest.push(Omission { count: 0, reason, effect: OmissionEffect::Named, detail });
+            self.rest.push(Omission { count: 0, reason, effect: OmissionEffect::Named, detail, doubt: None });
         }
     }
 
@@ -197,6 +203,18 @@ impl Coverage {
         self.stressed.extend(other.stressed);
     }
 
+    /// Withholds the pass because of an open question, which leaves `count` units undecided; 0 if it is about something else.
+    /// `reason` says in a few words where it arises.
+    pub fn ask(&mut self, doubt: Doubt, count: u64, reason: &str) {
+        self.rest.push(Omission {
+            count,
+            reason: format!("{reason} ({})", doubt.id()),
+            effect: OmissionEffect::Unknown,
+            detail: doubt.answer().map(str::to_owned),
+            doubt: Some(doubt),
+        });
+    }
+
     /// Withholds the pass for a reason that needs more words than the last line of a report has room for.
     pub fn doubt(&mut self, reason: impl Into<String>, detail: String) {
         self.rest.push(Omission {
@@ -204,6 +222,7 @@ impl Coverage {
             reason: reason.into(),
             effect: OmissionEffect::Unknown,
             detail: Some(detail),
+            doubt: None,
         });
     }
 

@@ -5,7 +5,7 @@
 
 use super::OmissionEffect::{self, Accepted, Empty, Named};
 use super::{
-    Answer, CheckResult, Completeness, Coverage, EMPTY_FOLDER, EMPTY_RUN, Expectation, ExpectationKind, Finding,
+    Answer, CheckResult, Completeness, Coverage, Doubt, EMPTY_FOLDER, EMPTY_RUN, Expectation, ExpectationKind, Finding,
     InputAccount, InputState, Judge, LabReport, Remark, RemarkKind, Report, Unknown,
 };
 use crate::units::counted;
@@ -70,7 +70,14 @@ impl Report {
             coverage = coverage.with_extent(counted(operations, "operation"));
         }
 
-        let states = undecided.iter().map(|result| {
+        let open_doubt = |result: &CheckResult| result.doubt.filter(|_| self.effect_of(result) == Answer::Unknown);
+        for &doubt in Doubt::ALL {
+            if let checks @ 1.. = undecided.iter().filter(|result| open_doubt(result) == Some(doubt)).count() as u64 {
+                coverage.ask(doubt, checks, &format!("{} unknown", counted(checks, "check")));
+            }
+        }
+
+        let states = undecided.iter().filter(|result| open_doubt(result).is_none()).map(|result| {
             let state = match (result.answer, &result.cause) {
                 (Answer::Empty, _) if result.has_only_timeouts() => {
                     "in which every operation timed out or has no result".to_owned()
@@ -95,8 +102,9 @@ impl Report {
     /// What no check has judged although it is decided.
     fn name_unjudged(&self, coverage: &mut Coverage, decided: Vec<&CheckResult>) {
         let mut named = BTreeSet::new();
-        for omission in self.remarks.iter().filter_map(Remark::omission).filter(|omission| named.insert(*omission)) {
-            coverage.note(omission, Named);
+        let is_repeated = |remark: &&Remark| remark.cause.is_some_and(Doubt::leaves_operations_unjudged);
+        for remark in self.remarks.iter().filter(is_repeated).filter(|remark| named.insert(&remark.text)) {
+            coverage.note(&remark.text, Named);
         }
         if let Some(untested) = self.untested_histories() {
             coverage.note(untested, Named);

@@ -13,6 +13,7 @@ mod completeness;
 mod conclusion;
 mod coverage;
 mod covered;
+mod doubt;
 mod exhibit;
 mod fault;
 mod filtered;
@@ -53,6 +54,7 @@ pub use analysis::{
     Analysis, Bottleneck, CausalSummary, Dependency, ExactSummary, OperationStats, ProblemCount, RequestCost,
     RequestWait, SlowTrace, Speedup, Summary, Tables, WaitKind,
 };
+pub use causet_checkers::Doubt;
 pub use change::{Aspect, CallChange, CallStats, ChangeKind, Changes, Distinction, Interval, Timeline, TraceGroup};
 pub use check::{
     CheckResult, Circumstances, LevelAnswer, Measured, OperationStatus, Reason, ViolatingOperation, Violation,

@@ -1,6 +1,7 @@
 //! What a report says beside its results: remarks, repairs and the events of spans.
 
-use causet_checkers::CaveatCause;
+use super::Doubt;
+use super::doubt::DoubtId;
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 
@@ -27,7 +28,8 @@ pub struct TimedEvent {
     pub severity: Option<String>,
 }
 
-/// Something that a reader of the verdicts on an input should know. It does not affect the exit code.
+/// Something that a reader of the verdicts on an input should know. It does not affect the exit code, so an open question is
+/// never a remark.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 pub struct Remark {
     /// The input, as in the results; for a query, the option or the columns.
@@ -36,69 +38,11 @@ pub struct Remark {
     pub kind: RemarkKind,
     /// The remark in one sentence.
     pub text: String,
-    /// Why a checker made it; `None` for other remarks.
-    #[serde(default, skip_serializing_if = "Option::is_none")]
+    /// The settled question or the limit that it is about, if a checker made it.
+    #[serde(default, skip_serializing_if = "Option::is_none", with = "DoubtId")]
+    #[schemars(with = "Option<DoubtId>")]
     #[doc(hidden)]
-    pub cause: Option<RemarkCause>,
-}
-
-/// Why a checker made a remark.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
-#[doc(hidden)]
-pub struct RemarkCause(#[serde(with = "CauseId")] pub CaveatCause);
-
-/// The id of a remark's cause.
-#[derive(Serialize, Deserialize, JsonSchema)]
-#[serde(remote = "CaveatCause", rename_all = "kebab-case")]
-enum CauseId {
-    Sampled,
-    NothingTested,
-    EqualTimes,
-    UncheckedResults,
-    UncheckedOperations,
-    ToleratedAnomaly,
-    UnknownStart,
-    RefusedChanges,
-    StoredResults,
-    MissingCommands,
-    Retries,
-    UncheckedLevel,
-    UncheckedOrder,
-    UnmergedClients,
-}
-
-impl Remark {
-    /// Whether the last line repeats it, since it is about commands that the recording may lack.
-    #[doc(hidden)]
-    pub fn is_about_unseen_commands(&self) -> bool {
-        matches!(self.cause, Some(RemarkCause(CaveatCause::MissingCommands | CaveatCause::Retries)))
-    }
-
-    /// What the last line says of it, if it is about something that no check has judged.
-    pub(super) fn omission(&self) -> Option<&str> {
-        match self.cause?.0 {
-            CaveatCause::UncheckedLevel => Some(&self.text),
-            CaveatCause::UncheckedOrder => Some("order not checked (`fifo-queue` checks it)"),
-            CaveatCause::UnmergedClients => Some("histories of one process each not checked together"),
-            _ if self.is_about_unseen_commands() => Some(&self.text),
-            _ => None,
-        }
-    }
-
-    #[doc(hidden)]
-    pub fn says_nothing_was_tested(&self) -> bool {
-        match self.cause {
-            Some(RemarkCause(cause)) => cause == CaveatCause::NothingTested,
-            // The reports of 0.1.6 and earlier have no causes.
-            None => self.text.ends_with("so nothing was tested"),
-        }
-    }
-
-    /// Whether it can be true of a part of a history, and false of the whole.
-    #[doc(hidden)]
-    pub fn is_about_all_operations(&self) -> bool {
-        matches!(self.cause, Some(RemarkCause(CaveatCause::NothingTested | CaveatCause::EqualTimes)))
-    }
+    pub cause: Option<Doubt>,
 }
 
 /// The kinds of [`Remark`].

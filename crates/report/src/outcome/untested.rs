@@ -48,7 +48,10 @@ impl Report {
 
     fn is_untested(&self, result: &CheckResult) -> bool {
         result.answer != Answer::Violated
-            && self.remarks.iter().any(|remark| remark.says_nothing_was_tested() && remark.input == result.input)
+            && self
+                .remarks
+                .iter()
+                .any(|remark| remark.cause == Some(super::Doubt::NothingTested) && remark.input == result.input)
             && properties::find(&result.property).is_some_and(|property| property.needs_results())
     }
 }

@@ -17,7 +17,7 @@ use causet_checkers::models;
 use causet_checkers::order::Sort;
 use causet_checkers::properties::linearizability::PER_KEY;
 use causet_checkers::verdict::Measure;
-use causet_report::outcome::{Answer, CheckResult, Reason, Remark, Report, Unknown, fingerprint};
+use causet_report::outcome::{Answer, CheckResult, Doubt, Reason, Remark, Report, Unknown, fingerprint};
 use partition::{Checked, Plan};
 use plan::Planned;
 use rows::SentValue;
@@ -237,7 +237,7 @@ fn remarks(parts: &[Checked]) -> Vec<Remark> {
     for remark in parts.iter().flat_map(|part| &part.remarks) {
         if parts.iter().all(|part| part.remarks.contains(remark)) {
             kept.push(remark.clone());
-        } else if !remark.is_about_all_operations()
+        } else if !remark.cause.is_some_and(Doubt::needs_whole_history)
             && kept.iter().all(|known| known.cause.is_none() || known.cause != remark.cause)
         {
             kept.push(Remark {
