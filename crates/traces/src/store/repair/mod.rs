@@ -6,6 +6,7 @@ mod ids;
 mod names;
 mod parts;
 mod regenerated;
+mod route_list;
 mod routes;
 
 #[doc(hidden)]
@@ -15,7 +16,9 @@ pub use ids::shared_ids;
 #[doc(hidden)]
 pub use names::{Renamed, Renaming, store_of_names, telling_names};
 #[doc(hidden)]
-pub use routes::{RoutedName, has_parameter, is_route, is_same_route, matches as fits_route};
+pub use route_list::{has_parameter, is_route, is_same_route, matches as fits_route};
+#[doc(hidden)]
+pub use routes::RoutedName;
 
 pub(crate) use names::unread_names;
 

@@ -169,7 +169,7 @@ impl Renaming {
     /// With the routes that the user has listed.
     #[doc(hidden)]
     pub fn with_routes(mut self, routes: &[String]) -> Self {
-        self.routes.listed = routes.to_vec();
+        self.routes.listed = routes.iter().cloned().collect();
         self
     }
 

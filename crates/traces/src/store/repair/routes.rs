@@ -7,6 +7,7 @@
 //! A route applies only if it matches the path segment by segment. So `/api/*` of a servlet, or the relative route of a mounted
 //! router, merges nothing.
 
+use super::route_list::{RouteList, has_parameter, is_same_route, matches};
 use crate::ids::{self, ID_PLACEHOLDER, IdStyles, MANY_NAMES};
 use crate::semconv;
 use crate::store::spans::SpanTraits;
@@ -15,48 +16,6 @@ use foldhash::{HashMap, HashSet};
 use serde::{Deserialize, Serialize};
 use std::borrow::Cow;
 use std::collections::{BTreeMap, BTreeSet};
-
-/// The text before and after the parameter in a segment: `{id}`, `:id`, `<int:id>`, `[id]` or `{name}.json`.
-fn around_parameter(segment: &str) -> Option<[&str; 2]> {
-    if segment.starts_with(':') {
-        return Some(["", ""]);
-    }
-    let start = segment.find(['{', '<', '['])?;
-    let end = segment.rfind(['}', '>', ']']).filter(|end| *end > start)?;
-    Some([&segment[..start], &segment[end + 1..]])
-}
-
-/// Whether a segment is a parameter.
-#[doc(hidden)]
-pub fn has_parameter(path: &str) -> bool {
-    path.split('/').any(|segment| around_parameter(segment).is_some())
-}
-
-/// Whether a path fits a route. Django's routes have no leading slash, and many routers ignore a trailing one.
-#[doc(hidden)]
-pub fn matches(route: &str, path: &str) -> bool {
-    let [route, path] = [route, path].map(|text| text.trim_matches('/').split('/'));
-    let fits = |(pattern, segment): (&str, &str)| match around_parameter(pattern) {
-        Some([before, after]) => {
-            segment.strip_prefix(before).and_then(|rest| rest.strip_suffix(after)).is_some_and(|id| !id.is_empty())
-        }
-        None => pattern == segment,
-    };
-    route.clone().count() == path.clone().count() && route.zip(path).all(fits)
-}
-
-/// Whether two routes differ at most in how they spell their parameters.
-#[doc(hidden)]
-pub fn is_same_route(one: &str, other: &str) -> bool {
-    has_parameter(one) && matches(one, other) && matches(other, one)
-}
-
-/// Whether a text consists of literal segments and parameters, without a method or a wildcard.
-#[doc(hidden)]
-pub fn is_route(text: &str) -> bool {
-    let is_literal = |part: &str| !part.contains([' ', '*', '{', '}', '<', '>']);
-    text.split('/').all(|segment| around_parameter(segment).unwrap_or([segment, ""]).into_iter().all(is_literal))
-}
 
 /// The word of a name that is a concrete path, and that path without its query.
 fn concrete_path(name: &str) -> Option<(&str, &str)> {
@@ -140,17 +99,15 @@ pub(super) fn recorded_routes(store: &SpanStore) -> Vec<RecordedRoute<'_>> {
 /// The routes that the spans of one owner declare.
 #[derive(Clone, Default, Serialize, Deserialize)]
 struct Recorded {
-    with_parameters: BTreeSet<String>,
+    /// Ascending.
+    with_parameters: RouteList,
     /// The paths that are their own route, such as `/articles/new` beside `/articles/{slug}`.
     literal: BTreeSet<String>,
 }
 
 impl Recorded {
     fn route(&self, path: &str) -> Option<&String> {
-        // Like most routers, prefer a literal segment to a parameter.
-        let parameters = |route: &&String| Vec::from_iter(route.trim_matches('/').split('/').map(has_parameter));
-        let best = self.with_parameters.iter().filter(|route| matches(route, path)).min_by_key(parameters);
-        best.filter(|_| !self.literal.contains(path))
+        self.with_parameters.most_specific(path).filter(|_| !self.literal.contains(path))
     }
 }
 
@@ -159,7 +116,7 @@ impl Recorded {
 pub(super) struct Routes {
     /// By service, and then by [`Owner::is_client`].
     recorded: BTreeMap<String, [Recorded; 2]>,
-    pub listed: Vec<String>,
+    pub listed: RouteList,
     /// By service: the [`path_template`]s that fit a recorded route, but for which no span declares one.
     undeclared: BTreeMap<String, BTreeSet<String>>,
     /// By service: the recorded names that no route replaces.
@@ -173,11 +130,17 @@ impl Routes {
     pub(super) fn recorded_in(sides: &[NamedSide<'_>]) -> Self {
         let mut routes = Self::default();
         let mut declared = BTreeSet::new();
+        let mut by_owner: BTreeMap<Owner<'_>, BTreeSet<&str>> = BTreeMap::new();
         for RecordedRoute { span, route } in sides.iter().flatten().flat_map(|store| recorded_routes(store)) {
-            let Owner { service, is_client } = Owner::of(span);
-            declared.extend(path_template(span.name_text()).map(|path| (service, path)));
-            let own = &mut routes.recorded.entry(service.to_owned()).or_default()[usize::from(is_client)];
-            if has_parameter(route) { &mut own.with_parameters } else { &mut own.literal }.insert(route.to_owned());
+            declared.extend(path_template(span.name_text()).map(|path| (span.service_text(), path)));
+            by_owner.entry(Owner::of(span)).or_default().insert(route);
+        }
+        for (Owner { service, is_client }, own) in by_owner {
+            let own = || own.iter().map(|route| (*route).to_owned());
+            routes.recorded.entry(service.to_owned()).or_default()[usize::from(is_client)] = Recorded {
+                with_parameters: own().filter(|route| has_parameter(route)).collect(),
+                literal: own().filter(|route| !has_parameter(route)).collect(),
+            };
         }
         routes.recorded.retain(|_, owners| owners.iter().any(|own| !own.with_parameters.is_empty()));
         if routes.is_empty() {
@@ -237,7 +200,7 @@ impl Routes {
         let recorded = self.recorded.get(owner.service).and_then(|all| all[usize::from(owner.is_client)].route(path));
         let recorded =
             recorded.filter(|_| undeclared.is_none_or(|paths| !paths.contains(&ids::without_numeric_ids(path))));
-        recorded.or_else(|| self.listed.iter().find(|route| matches(route, path)))
+        recorded.or_else(|| self.listed.first(path))
     }
 
     /// The name of a span, if its route is declared.
@@ -262,14 +225,15 @@ impl Routes {
             }
         }
 
-        let as_in_reference = |route: &String| match applied.iter().find(|other| is_same_route(route, other)) {
+        let spellings: RouteList = applied.iter().map(|word| (*word).to_owned()).collect();
+        let as_in_reference = |route: &String| match spellings.same_as(route) {
             Some(other) if !applied.contains(route.trim_start_matches('/')) => format!("/{other}"),
             _ => route.clone(),
         };
-        self.listed.retain(|route| !unapplied.contains(route));
+        self.listed = self.listed.iter().filter(|route| !unapplied.contains(*route)).cloned().collect();
         for own in self.recorded.values_mut().flatten() {
-            own.with_parameters.retain(|route| !unapplied.contains(route));
-            own.with_parameters = own.with_parameters.iter().map(as_in_reference).collect();
+            let kept = own.with_parameters.iter().filter(|route| !unapplied.contains(*route));
+            own.with_parameters = BTreeSet::from_iter(kept.map(as_in_reference)).into_iter().collect();
         }
     }
 }
@@ -356,8 +320,9 @@ mod tests {
     #[test]
     fn a_route_replaces_only_a_concrete_path_that_it_matches() {
         let owner = Owner { service: "web", is_client: false };
-        let named =
-            |name, route: &str| Routes { listed: vec![route.to_owned()], ..Routes::default() }.name(owner, name);
+        let named = |name, route: &str| {
+            Routes { listed: [route.to_owned()].into_iter().collect(), ..Routes::default() }.name(owner, name)
+        };
         for route in ["/a/{slug}", "/a/:slug", "/a/<str:slug>/", "/a/[slug]", "/a/w{rest}"] {
             assert_eq!(named("GET /a/winter?page=2 ok", route), Some(format!("GET {route} ok")));
         }
@@ -375,7 +340,7 @@ mod tests {
         let owner = Owner { service: "web", is_client: false };
         let mut routes = Routes::default();
         let [served, _] = routes.recorded.entry("web".to_owned()).or_default();
-        served.with_parameters.insert("/a/{id}".to_owned());
+        served.with_parameters = ["/a/{id}".to_owned()].into_iter().collect();
 
         routes.follow([["web", "GET /a/{slug}"]].into_iter());
         assert_eq!(routes.name(owner, "GET /a/winter").as_deref(), Some("GET /a/{slug}"));
