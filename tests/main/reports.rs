@@ -1,9 +1,10 @@
 //! Validates reports: SARIF and JUnit by their schemas, Markdown and annotations by their limits, HTML in a browser.
 
 use super::looking::on_a_terminal;
-use crate::kit::{Desk, Launch, causet, report, skip_without};
+use crate::kit::{Desk, Launch, attribute, causet, otlp_line, report, skip_without};
 use crate::public_data;
-use serde_json::Value;
+use serde_json::{Value, json};
+use std::collections::BTreeSet;
 use std::process::Command;
 
 /// Runs with every possible outcome.
@@ -68,6 +69,56 @@ fn sarif_has_the_required_properties_and_locates_its_results() {
     assert_eq!(logical, "payment/charge card/0000000000000033");
     let rules = log["runs"][0]["tool"]["driver"]["rules"].as_array().unwrap();
     assert!(rules.iter().any(|rule| rule["id"] == "error-status" && rule["help"]["text"].is_string()));
+}
+
+/// A store with one file, named after a time. It has failed calls of three operations, a stale read and a damaged line.
+fn project_recorded_at(minute: u64) -> Desk {
+    let span = |at: u64, name: &str, status: u8, attributes: &[Value]| {
+        let (id, start) = (100 * minute + at + 1, (1_700_000_000 + 60 * minute + at) * 1_000_000_000);
+        json!({
+            "traceId": format!("{id:032x}"), "spanId": format!("{id:016x}"), "name": name, "kind": 2, "attributes": attributes,
+            "startTimeUnixNano": start, "endTimeUnixNano": start + 1_000_000, "status": {"code": status},
+        })
+    };
+    let mut spans = Vec::from_iter((0..30).map(|at| span(at, ["pay", "mail", "ship"][at as usize % 3], 2, &[])));
+    for (at, [function, side, value]) in
+        (30..).zip([["write", "input", "1"], ["write", "input", "2"], ["read", "output", "1"]])
+    {
+        let pairs = [("f", function), ("key", "x"), (side, value), ("process", "client")];
+        spans.push(span(at, function, 0, &pairs.map(|(key, value)| attribute(&format!("causet.op.{key}"), value))));
+    }
+
+    let config = "[traces]\ninputs = 'store'\n[analyze]\nfail-on = 'low'\n[[check]]\nname = 'kv'\n\
+                  [[suppress]]\nrule = 'error-status'\noperation = 'ship'\nreason = 'known'\n";
+    let folder = Desk::with(&[("causet.toml", config)]);
+    let lines = otlp_line(&[("service.name", json!("api"))], &spans) + "{\"resourceSpans\":[{\n";
+    folder.write(format!("store/traces-2027-01-05T14-{minute}-00.000.jsonl"), lines);
+    folder
+}
+
+#[test]
+fn ci_systems_can_follow_the_results_of_a_store() {
+    let [first, second] = [10, 11].map(|minute| {
+        let folder = project_recorded_at(minute);
+        let junit = folder.run("gate --report junit").exits(1).stdout;
+        let tests = junit.split("<testcase ").skip(1).map(|case| case.split(" time=").next().unwrap().to_owned());
+
+        let log = folder.run("gate --report sarif").exits(1).json();
+        let (run, mut alerts) = (&log["runs"][0], BTreeSet::new());
+        assert!(run.get("automationDetails").is_none());
+        for rule in run["tool"]["driver"]["rules"].as_array().unwrap() {
+            assert!(rule["fullDescription"]["text"].is_string() && rule["help"]["text"].is_string(), "{rule}");
+        }
+        for result in run["results"].as_array().unwrap() {
+            assert!(result["suppressions"].is_array(), "{result}");
+            assert_eq!(result["locations"][0]["physicalLocation"]["artifactLocation"]["uri"], "causet.toml");
+            let hash = result["partialFingerprints"]["primaryLocationLineHash"].as_str().unwrap();
+            assert!(alerts.insert(hash.to_owned()), "{result}");
+        }
+        (Vec::from_iter(tests), alerts)
+    });
+    assert_eq!(first, second);
+    assert!(first.0.iter().any(|test| test.contains("name=\"store linearizable")) && first.1.len() >= 5, "{first:?}");
 }
 
 #[test]

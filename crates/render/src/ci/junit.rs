@@ -1,6 +1,7 @@
 //! `junit`: test cases as JUnit XML, for CI systems.
 
-use crate::cases::{Case, cases, story_length};
+use super::identity::lasting_cases;
+use crate::cases::{Case, story_length};
 use crate::headline::{coverage, headline, ignored_files, warnings};
 use crate::markup::{escape, shorten};
 use crate::outcome::{Answer, Report, Weight};
@@ -13,7 +14,7 @@ use std::fmt::Write;
 pub(crate) const RENDERER: Renderer = Renderer::new("junit", include_str!("../docs/junit.md"), Syntax::Markup, render);
 
 fn render(report: &Report, _: &Look) -> String {
-    let parts = cases(report);
+    let parts = lasting_cases(report);
     let checks = parts.chunk_by(|a, b| a.part_of.is_some() && (&a.group, &a.part_of) == (&b.group, &b.part_of));
     let all: Vec<Case<'_>> = checks.map(joined).collect();
     let most = story_length(all.len());

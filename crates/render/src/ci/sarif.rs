@@ -1,6 +1,7 @@
 //! `sarif`: alerts in the Static Analysis Results Interchange Format, version 2.1.0.
 
-use crate::cases::{Case, OWN_RULES, cases, story_length};
+use super::identity::{AlertHashes, is_transient, lasting_cases};
+use crate::cases::{Case, OWN_RULES, story_length};
 use crate::headline::{coverage, headline, ignored_files, warnings};
 use crate::numbers::count;
 use crate::outcome::{Answer, ExcuseKind, Report, SpanRef, Weight};
@@ -20,7 +21,7 @@ const MOST: usize = 5000;
 fn render(report: &Report, look: &Look) -> String {
     // Viewers show the decoded text, so the escapes of JSON do not protect them.
     let report = &*printable(report);
-    let all = cases(report);
+    let all = lasting_cases(report);
     let mut wrong: Vec<&Case<'_>> =
         all.iter().filter(|case| !matches!(case.answer, Answer::Holds | Answer::Error)).collect();
     wrong.order_by_key(|case| std::cmp::Reverse((case.level(), case.fails(), case.severity)));
@@ -32,7 +33,9 @@ fn render(report: &Report, look: &Look) -> String {
     ids.dedup();
     let described = (look.rules)();
     let rules: Value = ids.iter().map(|id| rule(id, &described)).collect();
-    let results: Value = wrong.iter().map(|case| result(case, file(case, report), &ids, most)).collect();
+    let mut hashes = AlertHashes::default();
+    let results: Value =
+        wrong.iter().map(|case| result(case, file(case, report), &hashes.of(case), &ids, most)).collect();
     let notice = |level: &str, text: String| json!({"level": level, "message": message(text)});
     let errors = report.errors.iter().map(|error| notice("error", error.to_string()));
     let cut = (found > MOST).then(|| {
@@ -48,7 +51,6 @@ fn render(report: &Report, look: &Look) -> String {
         "runs": [{
             "tool": {"driver": {"name": "causet", "version": env!("CARGO_PKG_VERSION"), "rules": rules}},
             "columnKind": "unicodeCodePoints",
-            "automationDetails": {"id": format!("causet/{}/", report.command)},
             "invocations": [{
                 "executionSuccessful": report.errors.is_empty(),
                 "toolExecutionNotifications": errors.chain(cut).chain(warnings).chain(ignored).chain(covered).collect::<Value>(),
@@ -61,25 +63,27 @@ fn render(report: &Report, look: &Look) -> String {
 }
 
 fn rule(id: &str, described: &[Entry]) -> Value {
-    match described.iter().find(|entry| entry.id == id) {
-        Some(entry) => json!({
-            "id": id,
-            "shortDescription": {"text": entry.summary},
-            "help": {"text": entry.documentation, "markdown": entry.documentation},
-        }),
-        None => {
-            let summary = OWN_RULES.iter().find(|own| own.id == id).map_or(id, |own| own.summary);
-            json!({"id": id, "shortDescription": {"text": summary}})
-        }
-    }
+    let own = OWN_RULES.iter().find(|own| own.id == id);
+    let (summary, help) = match (described.iter().find(|entry| entry.id == id), own) {
+        (Some(entry), _) => (entry.summary, entry.documentation),
+        (None, Some(own)) => (own.summary, own.help),
+        (None, None) => (id, "The message of each result says what is wrong."),
+    };
+    // GitHub requires all three texts.
+    json!({
+        "id": id,
+        "shortDescription": {"text": summary},
+        "fullDescription": {"text": format!("{summary}.")},
+        "help": {"text": help, "markdown": help},
+    })
 }
 
 /// The file and line of a result. GitHub rejects the whole report if one result has none, so a case that is about no
-/// single file is located in the configuration or the first input, and a run without files by its command.
+/// single lasting file is located in the configuration or the first input, and a run without files by its command.
 fn file(case: &Case<'_>, report: &Report) -> (String, u64) {
     let config = report.gate.iter().map(|gate| gate.config.as_str());
     let inputs = report.inputs.iter().filter(|input| input.ignored_by.is_none()).map(|input| input.path.as_str());
-    let is_path = |path: &&str| *path != "-" && !uri(path).is_empty();
+    let is_path = |path: &&str| *path != "-" && !uri(path).is_empty() && !is_transient(path, report);
     let files = config.chain(inputs);
     if is_path(&&*case.path) && (case.pair.is_some() || files.clone().any(|path| path == case.path)) {
         return (uri(&case.path), case.line.max(1));
@@ -88,7 +92,7 @@ fn file(case: &Case<'_>, report: &Report) -> (String, u64) {
     (other.map_or_else(|| format!("causet-{}", report.command), uri), 1)
 }
 
-fn result(case: &Case<'_>, (uri, line): (String, u64), ids: &[&str], most: usize) -> Value {
+fn result(case: &Case<'_>, (uri, line): (String, u64), hash: &str, ids: &[&str], most: usize) -> Value {
     let named = |span: &SpanRef| {
         let name = if span.operation.is_empty() { &span.span_id } else { &span.operation };
         let whole = [&span.service, &span.operation, &span.span_id].map(String::as_str).join("/");
@@ -105,9 +109,12 @@ fn result(case: &Case<'_>, (uri, line): (String, u64), ids: &[&str], most: usize
         "level": case.level().id(),
         "message": message(text.unwrap_or_else(|| format!("{}: {}", case.name, case.answer.id()))),
         "locations": [location],
+        "partialFingerprints": {"primaryLocationLineHash": hash},
+        // All results must have this property if one has it (SARIF 2.1.0, §3.27.23).
+        "suppressions": [],
     });
     if !case.fingerprint.is_empty() {
-        result["partialFingerprints"] = json!({"causet/v1": case.fingerprint});
+        result["partialFingerprints"]["causet/v1"] = json!(case.fingerprint);
     }
     match case.weight {
         Weight::Excused(excuse) if excuse.kind == ExcuseKind::Suppressed => {
