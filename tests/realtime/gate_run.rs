@@ -145,6 +145,15 @@ fn settings_that_would_lose_spans_are_replaced() {
 }
 
 #[test]
+fn the_limit_on_links_is_raised_unless_it_is_set() {
+    skip_without!(&["bash"]);
+    let (folder, name) = (project(), "OTEL_SPAN_LINK_COUNT_LIMIT");
+    let script = format!("echo limit ${name}; ./send good");
+    gate(&folder, &[], &script).env_remove(name).ran().exits(0).says("limit 65536\n");
+    gate(&folder, &[], &script).env(name, "7").ran().exits(0).says("limit 7\n");
+}
+
+#[test]
 fn late_spans_count_and_nothing_is_left_running() {
     skip_without!(&["bash", "setsid"]);
     let folder = project();

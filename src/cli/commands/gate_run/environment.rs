@@ -16,11 +16,13 @@ const REQUIRED: [(&str, &str); 4] = [
 ];
 
 /// The user's values are kept.
-const DEFAULTS: [(&str, &str); 4] = [
+const DEFAULTS: [(&str, &str); 5] = [
     // The receiver also understands gRPC and JSON on the same port.
     ("OTEL_EXPORTER_OTLP_PROTOCOL", "http/protobuf"),
     // A full queue drops spans, and a test fills the usual 2,048 places quickly.
     ("OTEL_BSP_MAX_QUEUE_SIZE", "65536"),
+    // A batch has a link for each message, and the usual limit is 128.
+    ("OTEL_SPAN_LINK_COUNT_LIMIT", "65536"),
     ("OTEL_METRICS_EXPORTER", "none"),
     // The other detectors of Node.js ask the metadata services of clouds.
     ("OTEL_NODE_RESOURCE_DETECTORS", "env,host,os,process,serviceinstance,container"),
