@@ -2,7 +2,7 @@
 
 use crate::kit::logs::{START, events, load, protobuf};
 use crate::kit::{Desk, attribute};
-use causet_traces::store::{SpanLog, SpanLogs};
+use causet_traces::store::{LoggedException, SpanLog, SpanLogs};
 use serde_json::{Value, json};
 
 const MS: u64 = 1_000_000;
@@ -103,6 +103,53 @@ fn a_condition_on_the_attributes_of_logs_is_refused() {
 }
 
 #[test]
+fn conditions_see_the_last_logged_exception() {
+    let stack = "Traceback (most recent call last):\n  File \"log.py\", line 41, in append\nDeadlock: no lock";
+    let parts = [("type", "Deadlock"), ("message", "no lock\nafter 5 s"), ("stacktrace", stack)];
+    let last = json!({"attributes": parts.map(|(part, text)| attribute(&format!("exception.{part}"), text))});
+    let handled = json!({"attributes": [attribute("exception.type", "Refused")]});
+    // Both are logged after the end of the span.
+    let logs = document(&[with(record(2, 102, 17, "gave up"), &last), with(record(2, 101, 17, ""), &handled)]);
+    let folder = Desk::with(&[("all", (spans() + &logs).as_bytes())]);
+    folder.run("convert all --to parquet=joined").exits(0);
+
+    for input in ["all", "joined"] {
+        for (condition, code) in [
+            (r#"exception.type == "Deadlock""#, 1),
+            (r#"exception.message ~ "*after 5 s""#, 1),
+            (r#"exception.place == "log.py:41""#, 1),
+            (r#"exception.type == "Refused""#, 0),
+        ] {
+            folder.write("causet.toml", format!("[[expect]]\nthat = 'none({condition})'\n"));
+            folder.run(&["gate", input]).assert_exit(&[code], (input, condition));
+        }
+    }
+}
+
+#[test]
+fn an_exception_of_which_only_a_line_is_left_is_unknown() {
+    let mut export: Value = serde_json::from_str(&spans()).unwrap();
+    let attributes = [attribute("log.severity", "ERROR"), attribute("log.exception", true)];
+    export["resourceSpans"][1]["scopeSpans"][0]["spans"][0]["events"] =
+        json!([{"timeUnixNano": START + MS, "name": "Deadlock: no lock", "attributes": attributes}]);
+    Desk::with(&[("spans.jsonl", export.to_string())]).expect(r#"none(exception.type == "Deadlock")"#).exits(3);
+}
+
+#[test]
+fn above_the_limit_of_memory_stacks_go_first_and_a_lost_exception_is_a_dropped_event() {
+    let large = || Some("x".repeat(SpanLogs::MAX_BYTES).into_boxed_str());
+    let joined = |exception: LoggedException| {
+        let (mut data, mut logs) = (load(&Desk::with(&[("spans", spans())])), SpanLogs::default());
+        logs.add(SpanLog::new((1, 2), START, (17, ""), "gave up", Some(exception)), 0);
+        data.spans.join_logs(&mut logs);
+        let span = data.spans.span(1);
+        (Vec::from_iter(span.events().map(|event| event.dropped_attributes)), span.dropped())
+    };
+    assert_eq!(joined(LoggedException { stack: large(), ..LoggedException::default() }), (vec![1], [0, 0, 0]));
+    assert_eq!(joined(LoggedException { message: large(), ..LoggedException::default() }), (vec![], [0, 1, 0]));
+}
+
+#[test]
 fn every_record_is_joined_or_counted() {
     let mut records: Vec<Value> = (0..100).map(|at| record(2, at, 5, &format!("step {at}"))).collect();
     records.extend([record(2, 99, 17, "disk full"), record(2, 0, 5, "step 0"), record(9, 0, 17, "elsewhere")]);
@@ -140,7 +187,7 @@ fn many_errors_displace_neither_the_exception_nor_the_last_one() {
 fn above_the_limit_of_memory_errors_are_kept() {
     let (mut logs, message) = (SpanLogs::default(), "x".repeat(480));
     for at in 1..=70_000 {
-        logs.add(SpanLog::new((at.into(), 1), at, (if at % 100 == 0 { 17 } else { 9 }, ""), &message, false), 0);
+        logs.add(SpanLog::new((at.into(), 1), at, (if at % 100 == 0 { 17 } else { 9 }, ""), &message, None), 0);
     }
     let kept = logs.kept();
     let bytes: usize = kept.iter().map(SpanLog::size).sum();

@@ -58,7 +58,7 @@ impl Shop {
                 let span = NewSpan { trace_id, id, parent: id - 1, name, kind, start, end, ..NewSpan::default() };
                 builder.span(NewSpan { status_code, resource, ..span });
                 if factor == 0 && id == 3 {
-                    live.add_logs(vec![SpanLog::new((trace_id, id), end, (17, ""), "out of connections", false)]);
+                    live.add_logs(vec![SpanLog::new((trace_id, id), end, (17, ""), "out of connections", None)]);
                 }
             }
         }

@@ -1,7 +1,8 @@
-//! The exception of a span as fields, for conditions and groups. SDKs record it as an event, and some formats as attributes.
+//! The exception of a span as fields, for conditions and groups. SDKs record it as an event or as a log record, which
+//! becomes an event. Some formats have it as attributes.
 
 use crate::calls::raised_at;
-use crate::store::{Any, Rows, StoredSpan, Sym};
+use crate::store::{Any, LogKeys, Rows, SpanStore, StoredSpan, Sym};
 use std::borrow::Cow;
 
 /// A part of the exception of a span.
@@ -40,16 +41,23 @@ impl ExceptionField {
     #[doc(hidden)]
     pub fn of(self, span: StoredSpan<'_>, key: Sym) -> Option<Cow<'_, str>> {
         let store = span.store();
-        let is_exception = |rows: &Rows| {
-            let mut keys =
-                [Self::Type, Self::Message, Self::Stack].into_iter().filter_map(|part| store.key(part.key()));
-            keys.any(|key| store.attributes().find(*rows, key).is_some())
-        };
-        let of_events =
-            || store.attributes().find(span.events().map(|event| event.attributes).filter(is_exception).last()?, key);
+        let exceptions = span.events().map(|event| event.attributes).filter(|rows| has_parts(store, *rows));
+        let of_events = || store.attributes().find(exceptions.last()?, key);
         let Any::Str(text) = span.attribute(key).or_else(of_events)? else { return None };
 
         let text = store.text(text);
         if self == Self::Place { raised_at(text).map(Cow::Owned) } else { Some(Cow::Borrowed(text)) }
     }
+}
+
+/// Whether the attributes of an event describe an exception.
+fn has_parts(store: &SpanStore, rows: Rows) -> bool {
+    let parts = [ExceptionField::Type, ExceptionField::Message, ExceptionField::Stack];
+    parts.into_iter().filter_map(|part| store.key(part.key())).any(|key| store.attributes().find(rows, key).is_some())
+}
+
+/// Whether a span has logged an exception of which only a line of text is left, as in files that 0.1.8 has converted.
+pub(super) fn has_exception_without_parts(span: StoredSpan<'_>) -> bool {
+    let store = span.store();
+    span.events().any(|event| LogKeys::new(store).has_exception(store, event) && !has_parts(store, event.attributes))
 }

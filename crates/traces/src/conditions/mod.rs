@@ -15,6 +15,7 @@ mod exceptions;
 mod numbers;
 mod periods;
 mod relatives;
+mod rpc;
 mod shown;
 pub mod syntax;
 mod usage;
@@ -585,7 +586,10 @@ impl Condition {
             }
             Self::Text(Field::Status, ..) if is_open && span.status() == StatusCode::Unset => None,
             Self::Text(field, wanted, pattern) => match (text_of(field, store, span), field) {
-                (Some(text), _) => Some(pattern.matches(&text) == *wanted),
+                (Some(text), _) if pattern.matches(&text) => Some(*wanted),
+                (Some(text), Field::Attribute(key)) if rpc::matches_other_spelling(span, *key, &text, pattern) => None,
+                (Some(_), _) => Some(!wanted),
+                (None, Field::Exception(..)) if exceptions::has_exception_without_parts(span) => None,
                 (None, Field::Exception(..)) if is_open || !words::is_complete(span) => None,
                 (None, Field::Attribute(key)) if attribute(store, span, *key).is_none() => {
                     (span.dropped()[0] == 0).then_some(!wanted)

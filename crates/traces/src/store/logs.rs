@@ -4,7 +4,7 @@
 //! with logs, and every format that holds events holds them. A log never changes whether its span failed.
 
 use super::attributes::{Any, Rows};
-use super::spans::{Event, SpanId, SpanKind, SpanStore, StoredSpan};
+use super::spans::{Event, SpanId, SpanKind, SpanStore, StatusCode, StoredSpan};
 use super::strings::Sym;
 use crate::statistics::mixed;
 use causet_checkers::order::Sort;
@@ -23,6 +23,33 @@ const ERROR: u8 = 4;
 /// Fewer bytes are not worth sorting.
 const MIN_UNSORTED_BYTES: usize = 8 << 20;
 
+/// The exception of a log record. Its parts become attributes of the event, under the keys that they had in the record.
+#[derive(Clone, Debug, Default)]
+#[doc(hidden)]
+pub struct LoggedException {
+    pub type_name: Option<Box<str>>,
+    pub message: Option<Box<str>>,
+    pub stack: Option<Box<str>>,
+    /// Whether it had a stack that was above the limit on memory.
+    pub has_lost_stack: bool,
+}
+
+impl LoggedException {
+    /// The key and the value of each part that it has.
+    fn attributes(&self) -> impl Iterator<Item = [&str; 2]> {
+        let parts = [
+            ("exception.type", &self.type_name),
+            ("exception.message", &self.message),
+            ("exception.stacktrace", &self.stack),
+        ];
+        parts.into_iter().filter_map(|(key, value)| Some([key, value.as_deref()?]))
+    }
+
+    fn size(&self) -> usize {
+        size_of::<Self>() + self.attributes().map(|[_, value]| value.len().next_multiple_of(16)).sum::<usize>()
+    }
+}
+
 /// What analyses use of a log record.
 #[derive(Clone, Debug)]
 #[doc(hidden)]
@@ -34,7 +61,7 @@ pub struct SpanLog {
     message: Box<str>,
     /// Position in [`SEVERITIES`].
     severity: u8,
-    has_exception: bool,
+    exception: Option<Box<LoggedException>>,
     /// The number of inputs that had begun when it was read.
     inputs: u32,
     /// Other records of the span that were omitted.
@@ -47,7 +74,13 @@ impl SpanLog {
 
     /// A record with OTLP's `severity_number` and `severity_text`. The first line of its message is kept.
     #[doc(hidden)]
-    pub fn new(ids: (u128, SpanId), time: u64, severity: (i32, &str), message: &str, has_exception: bool) -> Self {
+    pub fn new(
+        ids: (u128, SpanId),
+        time: u64,
+        severity: (i32, &str),
+        message: &str,
+        exception: Option<LoggedException>,
+    ) -> Self {
         let line = message.trim().lines().next().unwrap_or_default();
         let message = match line.floor_char_boundary(Self::MAX_MESSAGE_BYTES) {
             end if end < line.len() => format!("{}…", &line[..end]).into(),
@@ -57,15 +90,21 @@ impl SpanLog {
         };
         let severity = match severity {
             (number @ 1..=24, _) => (number as u8 - 1) / 4,
-            (_, text) => severity_named(text).unwrap_or(if has_exception { ERROR } else { INFO }),
+            (_, text) => severity_named(text).unwrap_or(if exception.is_some() { ERROR } else { INFO }),
         };
-        Self { trace_id: ids.0, span_id: ids.1, time, message, severity, has_exception, inputs: 0, omitted: 0 }
+        let exception = exception.map(Box::new);
+        Self { trace_id: ids.0, span_id: ids.1, time, message, severity, exception, inputs: 0, omitted: 0 }
     }
 
     /// The approximate size in memory, in bytes.
     #[doc(hidden)]
     pub fn size(&self) -> usize {
-        size_of::<Self>() + self.message.len().next_multiple_of(16)
+        let exception = self.exception.as_deref().map_or(0, LoggedException::size);
+        size_of::<Self>() + self.message.len().next_multiple_of(16) + exception
+    }
+
+    fn exception_attributes(&self) -> impl Iterator<Item = [&str; 2]> {
+        self.exception.iter().flat_map(|exception| exception.attributes())
     }
 
     fn ids(&self) -> (u128, SpanId) {
@@ -74,7 +113,7 @@ impl SpanLog {
 
     /// Instrumentation logs the exceptions of clients as warnings, although they say why a call failed.
     fn importance(&self) -> Reverse<u8> {
-        Reverse(self.severity + if self.has_exception { SEVERITIES.len() as u8 } else { 0 })
+        Reverse(self.severity + if self.exception.is_some() { SEVERITIES.len() as u8 } else { 0 })
     }
 
     /// By span, and the most important first; of errors, that is the last one. Copies of a record have the same key.
@@ -120,6 +159,8 @@ pub struct SpanLogs {
     /// The number of records that were ever added.
     added: u64,
     pub omitted: OmittedLogs,
+    /// Whether a span has lost all its records to the limit on memory, and an exception with them.
+    has_lost_exceptions: bool,
     /// The first malformed record: the number of inputs that had begun, and its position with the reason.
     pub first_malformed: Option<(usize, String)>,
 }
@@ -182,6 +223,7 @@ impl SpanLogs {
         self.omitted.malformed += other.omitted.malformed;
         self.omitted.duplicates += other.omitted.duplicates;
         self.omitted.above_limits += other.omitted.above_limits;
+        self.has_lost_exceptions |= other.has_lost_exceptions;
         if let (None, Some((theirs, reason))) = (&self.first_malformed, &other.first_malformed) {
             self.first_malformed = Some((inputs + theirs, reason.clone()));
         }
@@ -202,7 +244,8 @@ impl SpanLogs {
         self.first_malformed.take_if(|_| mark.omitted.malformed == 0);
     }
 
-    /// Applies the limits. Above that of all records, the less severe ones go first, and those of a trace go together.
+    /// Applies the limits. Above that of all records, stacks go first, then the less severe records, and those of a trace
+    /// go together.
     fn settle(&mut self) {
         self.records.order_by(|a, b| a.key().cmp(&b.key()));
         let before = self.records.len();
@@ -216,6 +259,9 @@ impl SpanLogs {
         let mut keep: Vec<bool> = spans.flat_map(|span| (0..span.len()).map(|at| at < Self::MAX_PER_SPAN)).collect();
         let mut ranked: Vec<usize> = (0..keep.len()).filter(|at| keep[*at]).collect();
         if ranked.iter().map(|at| self.records[*at].size()).sum::<usize>() > Self::MAX_BYTES {
+            for exception in self.records.iter_mut().filter_map(|record| record.exception.as_mut()) {
+                exception.has_lost_stack |= exception.stack.take().is_some();
+            }
             ranked.order_by_number(|at| (self.records[*at].importance(), mixed(self.records[*at].trace_id as u64)));
             let mut bytes = 0;
             for at in ranked {
@@ -233,6 +279,7 @@ impl SpanLogs {
                 self.records[first].omitted = self.records[first].omitted.saturating_add(omitted);
             }
             self.omitted.above_limits += u64::from(!is_kept);
+            self.has_lost_exceptions |= !keep[first] && self.records[at].exception.is_some();
         }
         let mut keep = keep.into_iter();
         self.records.retain(|_| keep.next() == Some(true));
@@ -250,42 +297,53 @@ impl SpanStore {
     /// of joined records by the position of their input. O(spans + events + strings) if there is any record.
     #[doc(hidden)]
     pub fn join_logs(&mut self, logs: &mut SpanLogs) -> BTreeMap<usize, u64> {
-        let by_span = self.spans_of(logs.kept());
+        logs.kept();
+        let by_span = self.spans_of(&logs.records);
         let mut joined = BTreeMap::new();
-        if by_span.is_empty() {
+        if by_span.is_empty() && !logs.has_lost_exceptions {
             return joined;
         }
         let records = || by_span.values().copied().flatten();
-        let texts = [SEVERITY, EXCEPTION].into_iter().chain(SEVERITIES).chain(records().map(|record| &*record.message));
-        let symbols = self.strings.intern_all(&texts.collect::<Vec<_>>());
-        let (names, messages) = symbols.split_at(2 + SEVERITIES.len());
-        let (mut messages, mut attributes) = (messages.iter(), BTreeMap::<(u8, bool), Rows>::new());
+        let of_records = records().flat_map(|record| record.exception_attributes().flatten().chain([&*record.message]));
+        let texts: Vec<&str> = [SEVERITY, EXCEPTION].into_iter().chain(SEVERITIES).chain(of_records).collect();
+        let symbols: HashMap<&str, Sym> = texts.iter().copied().zip(self.strings.intern_all(&texts)).collect();
+
+        let mut attributes = BTreeMap::<(u8, Vec<[&str; 2]>), Rows>::new();
         let mut dropped: BTreeMap<u32, [u32; 3]> = self.spans.dropped.iter().copied().collect();
-        let (mut events, mut ends) = (Vec::with_capacity(self.events.len() + messages.len()), Vec::new());
+        let (mut events, mut ends) = (Vec::with_capacity(self.events.len() + records().count()), Vec::new());
         for at in 0..self.len() {
             let (first, mut logged) = (events.len(), Vec::new());
             events.extend(self.span(at).events());
-            for (record, &name) in by_span.get(&at).copied().unwrap_or_default().iter().zip(&mut messages) {
+            for record in by_span.get(&at).copied().unwrap_or_default() {
                 *joined.entry(record.inputs.saturating_sub(1) as usize).or_default() += 1;
-                let time = within(self.span(at), record.time);
+                let (time, name) = (within(self.span(at), record.time), symbols[&*record.message]);
                 // `causet convert` has joined it before.
                 if events[first..].iter().any(|event| (event.time, event.name) == (time, name)) {
                     continue;
                 }
-                let rows = *attributes.entry((record.severity, record.has_exception)).or_insert_with(|| {
-                    let pairs =
-                        [(names[0], Any::Str(names[2 + record.severity as usize])), (names[1], Any::Bool(true))];
-                    let pairs = pairs.into_iter().take(1 + usize::from(record.has_exception));
-                    self.attributes.push_rows(pairs.map(|(key, value)| (key, value.into())))
+                let of_exception = Vec::from_iter(record.exception_attributes());
+                let rows = *attributes.entry((record.severity, of_exception)).or_insert_with(|| {
+                    let text = |[key, value]: [&str; 2]| (symbols[key], Any::Str(symbols[value]));
+                    let mut pairs = vec![text([SEVERITY, SEVERITIES[record.severity as usize]])];
+                    pairs.extend(record.exception.is_some().then(|| (symbols[EXCEPTION], Any::Bool(true))));
+                    pairs.extend(record.exception_attributes().map(text));
+                    self.attributes.push_rows(pairs.into_iter().map(|(key, value)| (key, value.into())))
                 });
-                logged.push(Event { time, name, attributes: rows, dropped_attributes: 0 });
+                let dropped_attributes = record.exception.as_ref().map_or(0, |it| u32::from(it.has_lost_stack));
+                logged.push((record.time, Event { time, name, attributes: rows, dropped_attributes }));
                 if record.omitted > 0 {
                     let counts = dropped.entry(at as u32).or_default();
                     counts[1] = counts[1].saturating_add(record.omitted);
                 }
             }
-            // The span's own events keep their order, also if their times contradict it.
-            for event in logged {
+            if logs.has_lost_exceptions && !by_span.contains_key(&at) && self.span(at).status() == StatusCode::Error {
+                let counts = dropped.entry(at as u32).or_default();
+                counts[1] = counts[1].max(1);
+            }
+
+            // The span's own events keep their order, also if their times contradict it. So do records after its end.
+            logged.order_by_key(|(time, _)| *time);
+            for (_, event) in logged {
                 let later = events[first..].iter().position(|other| other.time > event.time);
                 events.insert(later.map_or(events.len(), |later| first + later), event);
             }
@@ -335,12 +393,17 @@ impl LogKeys {
         Some(store.text(name))
     }
 
+    /// Whether an event was a log record with an exception.
+    pub(crate) fn has_exception(&self, store: &SpanStore, event: Event) -> bool {
+        self.exception.and_then(|key| store.attributes().find(event.attributes, key)).is_some()
+    }
+
     /// The message of the last exception that a span logged, or else of its last error.
     pub(crate) fn error<'a>(&self, span: StoredSpan<'a>) -> Option<&'a str> {
         let store = span.store();
         let rank = |event: Event| {
             let is_error = SEVERITIES[ERROR as usize..].contains(&self.severity(store, event)?);
-            let has_exception = self.exception.and_then(|key| store.attributes().find(event.attributes, key)).is_some();
+            let has_exception = self.has_exception(store, event);
             (is_error || has_exception).then_some(((has_exception, is_error), event.name))
         };
         span.events().filter_map(rank).max_by_key(|(rank, _)| *rank).map(|(_, name)| store.text(name))

@@ -48,7 +48,7 @@ pub use excerpt::{attribute_keys, trace_key};
 pub use identity::{ClockId, ProcessIdentity};
 pub use lists::Lists;
 #[doc(hidden)]
-pub use logs::LogKeys;
+pub use logs::{LogKeys, LoggedException};
 #[doc(hidden)]
 pub use logs::{OmittedLogs, SpanLog, SpanLogs};
 pub use order::{Drawing, DrawnEdge, EventName, FlameStacks, Flames, OrderedEvent};

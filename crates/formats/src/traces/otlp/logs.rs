@@ -5,7 +5,7 @@
 
 use super::proto_fields::{scopes_field, walk};
 use crate::Reading;
-use crate::store::SpanLog;
+use causet_traces::store::{LoggedException, SpanLog};
 use opentelemetry_proto::tonic::common::v1::any_value::Value;
 use opentelemetry_proto::tonic::common::v1::{AnyValue, KeyValue};
 use opentelemetry_proto::tonic::logs::v1::LogRecord;
@@ -128,7 +128,13 @@ pub(super) fn of_span(record: &LogRecord) -> Result<Option<SpanLog>, String> {
     let time = if record.time_unix_nano == 0 { record.observed_time_unix_nano } else { record.time_unix_nano };
     let ids = (u128::from_be_bytes(trace_id), u64::from_be_bytes(span_id));
     let severity = (record.severity_number, &*record.severity_text);
-    Ok((!message.trim().is_empty()).then(|| SpanLog::new(ids, time, severity, &message, !parts.is_empty())))
+    let exception = (!parts.is_empty()).then(|| LoggedException {
+        type_name: attribute("exception.type").map(Box::from),
+        message: attribute("exception.message").map(Box::from),
+        stack: attribute("exception.stacktrace").map(Box::from),
+        has_lost_stack: false,
+    });
+    Ok((!message.trim().is_empty()).then(|| SpanLog::new(ids, time, severity, &message, exception)))
 }
 
 /// An id; `None` if it is absent or all zeros, as outside of any span.
