@@ -81,6 +81,7 @@ mod silent_clients;
 mod simulated_commands;
 mod simulated_values;
 mod simulation;
+mod specified;
 mod spellings;
 mod stale_leaders;
 mod structure;

@@ -271,12 +271,12 @@ impl Copier<'_> {
         shown.events = events
             .map(|event| (since(event.time), self.text(store.text(event.name)), self.pairs(span, event.attributes)))
             .collect();
-        let links = span.links().take(ITEMS);
+        let links = span.links_with_context().take(ITEMS);
         shown.links = links.map(|link| (format!("{:032x}", link.trace_id), format!("{:016x}", link.span_id))).collect();
         shown
             .notes
             .extend(missing(span.events().len() - shown.events.len() + span.dropped()[1] as usize, "events and logs"));
-        shown.notes.extend(missing(span.links().len() - shown.links.len(), "links"));
+        shown.notes.extend(missing(span.links_with_context().count() - shown.links.len(), "links"));
         shown
     }
 

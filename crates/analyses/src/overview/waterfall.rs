@@ -21,7 +21,7 @@ pub fn links_of_trace(store: &SpanStore, trace: u128) -> LinksOfTrace {
     // By the ids of a linked span: where it is wanted.
     let mut wanted: HashMap<(u128, SpanId), Vec<(SpanId, usize)>> = HashMap::new();
     for span in store.iter() {
-        for link in span.links() {
+        for link in span.links_with_context() {
             if span.trace_id() == trace {
                 let list = links.entry(span.id()).or_default();
                 wanted.entry((link.trace_id, link.span_id)).or_default().push((span.id(), list.len()));
@@ -54,7 +54,7 @@ pub fn links_of_trace(store: &SpanStore, trace: u128) -> LinksOfTrace {
 pub fn missing_links(store: &SpanStore, asked: impl Fn(StoredSpan<'_>) -> bool) -> Option<ProblemCount> {
     let links = || {
         let spans = store.iter().filter(|span| asked(*span));
-        spans.flat_map(|span| span.links().map(move |link| (span, (link.trace_id, link.span_id))))
+        spans.flat_map(|span| span.links_with_context().map(move |link| (span, (link.trace_id, link.span_id))))
     };
     let mut missing: HashSet<(u128, SpanId)> = links().map(|(_, to)| to).collect();
     for span in store.iter() {

@@ -115,6 +115,7 @@ pub(crate) fn stream<L: Level>(
         let Some(byte) = first else { return Ok(()) };
         let mut sink = Sink::of_file(into, input.offset - 1, line.get());
         sink.place.lists = lists;
+        sink.omits_zero_ids = false;
         sink.line = Some(&line);
         let mut document = serde_json::Deserializer::from_reader(io::Cursor::new([byte]).chain(&mut input));
         document.disable_recursion_limit();

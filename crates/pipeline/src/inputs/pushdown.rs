@@ -321,7 +321,7 @@ impl Catalog {
         let selected = keys.clone();
         let mut data = self.read(keys.clone(), has_linking_spans, how)?;
         let own = data.spans.iter().filter(|span| follows_links && keys.contains(&trace_key(span.trace_id())));
-        let linked = own.flat_map(|span| span.links()).map(|link| trace_key(link.trace_id));
+        let linked = own.flat_map(|span| span.links_with_context()).map(|link| trace_key(link.trace_id));
         let linked: Vec<u64> = linked.filter(|key| !keys.contains(key)).collect();
         if !linked.is_empty() && context.stopped().is_none() {
             keys.extend(linked);

@@ -95,7 +95,7 @@ fn with_consumers(store: &SpanStore, is_marked: Vec<bool>) -> Vec<bool> {
     }
     let mut consumers: HashMap<u128, Vec<u128>> = HashMap::default();
     for span in store.iter() {
-        span.links().for_each(|link| consumers.entry(link.trace_id).or_default().push(span.trace_id()));
+        span.links_with_context().for_each(|link| consumers.entry(link.trace_id).or_default().push(span.trace_id()));
     }
 
     let mut ids = trace_ids(store, &is_marked);

@@ -163,7 +163,7 @@ impl<'a> Reader<'a> {
     fn causes(&self, head: StoredSpan<'a>) -> Box<[SpanKey]> {
         let parent = self.parent(head).map(|parent| self.outer_send(parent).unwrap_or(parent));
         let parent = parent.map(|parent| SpanKey { trace_id: parent.trace_id(), span_id: parent.id() });
-        let links = head.links().map(|link| SpanKey { trace_id: link.trace_id, span_id: link.span_id });
+        let links = head.links_with_context().map(|link| SpanKey { trace_id: link.trace_id, span_id: link.span_id });
         parent.into_iter().chain(links.filter(|link| Some(*link) != parent)).collect()
     }
 }

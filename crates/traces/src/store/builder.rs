@@ -327,8 +327,11 @@ impl StoreBuilder {
         self.store.events.push(event);
     }
 
-    /// Adds a link to the span that is added next.
-    pub fn link(&mut self, link: NewLink) {
+    /// Adds a link to the span that is added next. If either id is 0, it has no context, and both become 0.
+    pub fn link(&mut self, mut link: NewLink) {
+        if link.trace_id == 0 || link.span_id == 0 {
+            (link.trace_id, link.span_id) = (0, 0);
+        }
         self.store.links.push(link);
     }
 

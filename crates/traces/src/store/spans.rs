@@ -234,6 +234,13 @@ pub struct SpanLink {
     pub flags: u32,
 }
 
+impl SpanLink {
+    /// Whether it names a span. Otherwise both ids are 0, and it stands for a message that carried no context.
+    pub fn has_context(&self) -> bool {
+        self.span_id != 0
+    }
+}
+
 impl SpanStore {
     /// The number of spans.
     #[inline]
@@ -588,6 +595,11 @@ impl<'a> StoredSpan<'a> {
     #[inline]
     pub fn links(self) -> impl ExactSizeIterator<Item = SpanLink> + 'a {
         self.store.links[run(&self.store.spans.links_end, self.index)].iter().copied()
+    }
+
+    /// Those of its links that name a span.
+    pub fn links_with_context(self) -> impl Iterator<Item = SpanLink> + 'a {
+        self.links().filter(SpanLink::has_context)
     }
 }
 

@@ -47,6 +47,8 @@ pub(crate) struct Sink<'a> {
     pub(crate) line: Option<&'a Cell<u64>>,
     /// Whether ids may be names.
     pub(crate) reads_names: bool,
+    /// Whether a link without an id has no context, as in OTLP. In other formats it is damaged, and only zeros mean that.
+    pub(crate) omits_zero_ids: bool,
 }
 
 impl Sink<'_> {

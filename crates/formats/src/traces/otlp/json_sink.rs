@@ -32,7 +32,14 @@ impl<'a> Sink<'a> {
     /// Creates a sink for a document that begins at this position.
     pub(crate) fn of_document(into: &'a mut Reading, offset: u64, line: u64) -> Self {
         let place = Place { offset, line, indices: [0; 3], lists: OTLP_LISTS, row: None };
-        Self { into, place, position: ReadPosition::new(PositionUnit::Line, line), line: None, reads_names: false }
+        Self {
+            into,
+            place,
+            position: ReadPosition::new(PositionUnit::Line, line),
+            line: None,
+            reads_names: false,
+            omits_zero_ids: true,
+        }
     }
 
     /// The same for a document in a file, whose ids may be names. A receiver keeps to the protocol, and refuses those.
@@ -43,7 +50,14 @@ impl<'a> Sink<'a> {
     /// Creates a sink for a span in a table row.
     pub(crate) fn of_row(into: &'a mut Reading, row: u64) -> Self {
         let place = Place { offset: 0, line: 0, indices: [0; 3], lists: &[], row: Some(row) };
-        Self { into, place, position: ReadPosition::new(PositionUnit::Row, row), line: None, reads_names: false }
+        Self {
+            into,
+            place,
+            position: ReadPosition::new(PositionUnit::Row, row),
+            line: None,
+            reads_names: false,
+            omits_zero_ids: true,
+        }
     }
 
     /// Reports a value of the wrong type, which was treated as absent.
@@ -159,10 +173,12 @@ impl<'a> Sink<'a> {
     }
 
     fn link(&mut self, link: &LinkFields<'_>) {
-        let ids = self.trace_id(&link.trace_id).and_then(|t| Ok((t, self.span_id("spanId", &link.span_id)?)));
-        let (trace_id, span_id) = match ids {
-            Ok(ids) => ids,
-            Err(reason) => return self.skip(format!("link skipped: {reason}")),
+        let is_zero = |id: &Text<'_>| is_none(&id.0) && (self.omits_zero_ids || !id.0.is_empty());
+        let trace_id = if is_zero(&link.trace_id) { Ok(0) } else { self.trace_id(&link.trace_id) };
+        let span_id = if is_zero(&link.span_id) { Ok(0) } else { self.span_id("spanId", &link.span_id) };
+        let (trace_id, span_id) = match (trace_id, span_id) {
+            (Ok(trace_id), Ok(span_id)) => (trace_id, span_id),
+            (Err(reason), _) | (_, Err(reason)) => return self.skip(format!("link skipped: {reason}")),
         };
         let link = NewLink {
             trace_id,

@@ -421,8 +421,8 @@ fn store_scope(store: &mut StoreBuilder, scope: &InstrumentationScope, schema_ur
 
 fn store_span(into: &mut Reading, offset: u64, span: &Span) -> Result<(), String> {
     let (trace_id, id) = (trace_id(&span.trace_id)?, span_id("span id", &span.span_id)?);
-    let no_parent = span.parent_span_id.iter().all(|byte| *byte == 0);
-    let parent = if no_parent { 0 } else { span_id("parent span id", &span.parent_span_id)? };
+    let is_zero = |id: &[u8]| id.iter().all(|byte| *byte == 0);
+    let parent = if is_zero(&span.parent_span_id) { 0 } else { span_id("parent span id", &span.parent_span_id)? };
     let store = &mut into.spans;
     let status = span.status.clone().unwrap_or_default();
     let new = NewSpan {
@@ -452,10 +452,12 @@ fn store_span(into: &mut Reading, offset: u64, span: &Span) -> Result<(), String
         store.event(event);
     }
     for link in &span.links {
-        let ids = self::trace_id(&link.trace_id).and_then(|trace| Ok((trace, span_id("span id", &link.span_id)?)));
-        let (trace_id, span_id) = match ids {
-            Ok(ids) => ids,
-            Err(reason) => {
+        // The link of a message without a context has no ids.
+        let trace_id = if is_zero(&link.trace_id) { Ok(0) } else { self::trace_id(&link.trace_id) };
+        let span_id = if is_zero(&link.span_id) { Ok(0) } else { self::span_id("span id", &link.span_id) };
+        let (trace_id, span_id) = match (trace_id, span_id) {
+            (Ok(trace_id), Ok(span_id)) => (trace_id, span_id),
+            (Err(reason), _) | (_, Err(reason)) => {
                 into.skipped.push(format!("byte {offset}"), format!("link skipped: {reason}"));
                 continue;
             }

@@ -100,7 +100,8 @@ pub(super) fn add(file: &mut Vec<u8>, spans: &SpanStore, is_sound: bool) -> io::
         let (mut masks, mut groups) = (HashMap::<u64, u32>::default(), Vec::new());
         for (bit, stretch) in stretches.iter().enumerate() {
             let rows = || stretch.rows.clone().map(|row| spans.span(row));
-            let traces = rows().flat_map(|span| span.links().map(|link| link.trace_id).chain([span.trace_id()]));
+            let traces =
+                rows().flat_map(|span| span.links_with_context().map(|link| link.trace_id).chain([span.trace_id()]));
             traces.for_each(|trace| *masks.entry(hash_of(trace)).or_default() |= 1 << bit);
             let starts = || rows().map(|span| span.start()).filter(|start| *start > 0);
             let (first_row, rows) = (stretch.rows.start as u64, stretch.rows.len() as u16);

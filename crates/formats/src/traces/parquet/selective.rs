@@ -82,7 +82,8 @@ impl WantedTraces {
     }
 
     pub fn has_span(&self, span: StoredSpan<'_>) -> bool {
-        self.has(span.trace_id()) || self.has_linking_spans && span.links().any(|link| self.has(link.trace_id))
+        self.has(span.trace_id())
+            || self.has_linking_spans && span.links_with_context().any(|link| self.has(link.trace_id))
     }
 
     /// Reads at least the wanted spans of a file. `None`: nothing was added, and the file must be read whole.

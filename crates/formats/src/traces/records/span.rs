@@ -152,6 +152,7 @@ impl SpanRecords {
             Place::Row(row) => Sink::of_row(into, row),
         };
         sink.place.lists = &[];
+        sink.omits_zero_ids = false;
         let typed = header.map_or_else(|| Ok(record.clone()), |header| typed(&record, header));
         let stored = typed.and_then(|typed| {
             let found = Found::of(&typed);

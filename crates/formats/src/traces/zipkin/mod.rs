@@ -416,7 +416,7 @@ mod tests {
             (span(r#","duration":1844674407370955161"#), 2, "beyond 64 bits"),
             (span(r#","annotations":[{"value":"x","timestamp":{}}]"#), 3, "kept as 0"),
             (span(r#","tags":{"k":[]}"#), 3, "`k`, kept without its value"),
-            (span(r#","tags":{"otlp.link.0":"0|1||{}|0"}"#), 3, "link skipped"),
+            (span(r#","tags":{"otlp.link.0":"?|1||{}|0"}"#), 3, "link skipped"),
         ] {
             let reading = read("zipkin-json", format!("[{},{bad},{}]", span(""), span("")));
             let skip = &reading.skipped.first()[0];

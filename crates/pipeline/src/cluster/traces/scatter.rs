@@ -62,7 +62,9 @@ fn partition(trace_id: u128, partitions: usize) -> usize {
 
 /// The other traces that a span links to.
 fn linked_traces(span: StoredSpan<'_>) -> impl Iterator<Item = u128> {
-    span.links().map(|link| link.trace_id).filter(move |trace| trace_key(*trace) != trace_key(span.trace_id()))
+    span.links_with_context()
+        .map(|link| link.trace_id)
+        .filter(move |trace| trace_key(*trace) != trace_key(span.trace_id()))
 }
 
 /// A block for each partition with the wanted spans of its traces, and the number of all these. They are those of a split from the

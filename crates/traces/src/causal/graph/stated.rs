@@ -61,7 +61,8 @@ impl<'a> Stated<'a> {
             if missing.parent {
                 nowhere(if family.is_circular(span) { TraceProblem::Cycle } else { TraceProblem::MissingParent });
             }
-            (0..missing.links).for_each(|_| nowhere(TraceProblem::MissingLink));
+            let missing_links = span.links_with_context().count() - all_linked.of(at as u32).len();
+            (0..missing_links).for_each(|_| nowhere(TraceProblem::MissingLink));
 
             for linked in all_linked.of(at as u32).iter().map(|linked| *linked as usize) {
                 if linked == at {
@@ -74,6 +75,9 @@ impl<'a> Stated<'a> {
                 let is_late = process[linked] == process[at] && store.span(linked).start() > span.start();
                 links.extend((!is_late).then(|| (from, layout.start(at), EdgeKind::LinkStart)));
             }
+
+            // A message without a context is no damage, but any span may have sent it.
+            incomplete[at] |= span.links().any(|link| !link.has_context());
         }
     }
 
