@@ -5,7 +5,7 @@ use super::{Collector, PROTOBUF, TRACES, framed, post, request, stored};
 use crate::kit::skip_without;
 use crate::kit::{Desk, until};
 use causet_checkers::verdict::CauseKind;
-use causet_collect::{Addresses, CollectOptions, Durability, Publish, StoreOptions, collect};
+use causet_collect::{Addresses, CollectOptions, Durability, Publish, StoreOptions};
 use causet_pipeline::Context;
 use std::collections::{BTreeMap, BTreeSet};
 use std::fs;
@@ -188,7 +188,7 @@ fn collect_with(store: StoreOptions, requests: u64, is_done: impl Fn() -> bool) 
         let context = stop.0.clone();
         let publish: Publish = Arc::new(|_| {});
         let started = move |open: &Addresses| started.send(open.http.to_string()).unwrap();
-        scope.spawn(move || collect(&options, &context, &publish, started).unwrap());
+        scope.spawn(move || options.run(&context, &publish, started).unwrap());
         let http = addresses.recv().unwrap();
         // Meanwhile, the store can be read without an error.
         let (reading, folder) = (stop.0.clone(), folder.as_path());
