@@ -57,6 +57,12 @@ fn a_labelled_value_is_replaced_once() {
         ("the password is hunter22", "the password is ‹1›"),
         ("AUTH hunter22 failed", "AUTH ‹1› failed"),
         ("otp: 1234", "otp: ‹1›"),
+        ("password = @dm1n!", "password = ‹1›"),
+        ("password = @admin", "password = ‹1›"),
+        ("password = correct.horse", "password = ‹1›"),
+        ("secret = @dm1n!", "secret = ‹1›"),
+        ("token = :9f3a", "token = ‹1›"),
+        ("open app:p@ss@tcp(db:3306)/shop failed", "open ‹1›@tcp(db:3306)/shop failed"),
         ("Cookie: a=1; b=2 was sent", "Cookie: ‹1› was sent"),
         ("sent Basic YW5uOnB3MQ== twice", "sent Basic ‹1› twice"),
         ("token 3f9a8b7c6d5e4f3a2b1c has expired", "token ‹1› has expired"),
@@ -84,6 +90,7 @@ fn prose_and_code_about_credentials_stay() {
         "max_tokens=4096 token_count: 17 password= user=ann token_type=bearer expires_in=60",
         "SELECT a FROM s WHERE token = ? AND password = $1 AND session_id = s.id AND secret = %(secret)s",
         "token = fetch_token(user)",
+        "WHERE token = @p1 AND secret = :secret_1",
         "GET /reset/<token> and SET session:42 and token:{id}",
     ] {
         assert_eq!(Privacy::default().text(text), text);
@@ -194,4 +201,25 @@ fn no_report_has_a_credential_from_an_error_even_if_it_is_shortened() {
         assert!(shown.contains("password=zqz1"), "{verb}");
         assert_eq!((code, fingerprints(&hidden)), (shown_code, fingerprints(&shown)), "{verb}");
     }
+}
+
+#[test]
+fn the_groups_of_a_query_have_no_credentials() {
+    let exception =
+        json!({"name": "exception", "attributes": [attribute("exception.message", "refused: password=zqz2")]});
+    let span = json!({
+        "traceId": "1".repeat(32), "spanId": "1".repeat(16), "name": "login", "startTimeUnixNano": "1", "endTimeUnixNano": "2",
+        "attributes": [
+            attribute("jwt", "zqz1"), attribute("url.full", "https://ann:zqz3@shop/?page=7"), attribute("http.request.body", "pears"),
+        ],
+        "events": [exception],
+    });
+    let desk = Desk::with(&[("t.jsonl", &json!({"resourceSpans": [{"scopeSpans": [{"spans": [span]}]}]}).to_string())]);
+
+    let query = "query t.jsonl --by jwt,exception.message,url.full,http.request.body";
+    for format in ["text", "json", "csv"] {
+        let shown = desk.run(&format!("{query} --report {format}")).exits(0).prints("page=7").prints("pears").stdout;
+        assert!(!shown.contains("zqz"), "{shown}");
+    }
+    desk.run(&format!("{query} --show-values")).prints("zqz1").prints("zqz2").prints("zqz3");
 }

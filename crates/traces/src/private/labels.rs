@@ -163,7 +163,7 @@ fn value_after(text: &str, label: Range<usize>) -> Option<Range<usize>> {
     let word = &text[value.clone()];
     let is_harmless = match joint {
         Joint::Colon if credential == Credential::Generated && !has_scheme => is_prose(word, &text[value.end..]),
-        Joint::Equation => is_code(word),
+        Joint::Equation => credential != Credential::Password && is_code(word),
         _ => false,
     };
     (!is_harmless && !is_placeholder(word) && !is_among(NO_VALUES, word)).then_some(value)
@@ -310,21 +310,30 @@ fn is_prose(word: &str, after: &str) -> bool {
     is_small_number(word) || is_plain_word(word) && next_word.is_some_and(|next| !next.contains('='))
 }
 
-/// A column such as `s.token`, a named parameter or a call.
+/// A column such as `s.token`, a named parameter or a call. People choose passwords that look like these.
 fn is_code(word: &str) -> bool {
     let name = word.split('(').next().unwrap_or_default();
-    let is_parameter = word.starts_with([':', '@']) || word.starts_with("%(");
+    let is_parameter = word.strip_prefix([':', '@']).is_some_and(is_identifier) || word.starts_with("%(");
     let is_name = name.bytes().all(|byte| byte.is_ascii_alphabetic() || b"._".contains(&byte));
     is_parameter
         || is_name && word.contains(['.', '(']) && name.split(['.', '_']).all(|part| part.len() <= MAX_WORD_BYTES)
 }
 
+fn is_identifier(word: &str) -> bool {
+    word.starts_with(|letter: char| letter.is_ascii_alphabetic() || letter == '_')
+        && word.bytes().all(|byte| byte.is_ascii_alphanumeric() || byte == b'_')
+}
+
 /// A stand-in, a mask, or the parameter of a statement or a route.
 fn is_placeholder(value: &str) -> bool {
-    let stand_in = value.strip_prefix('‹').and_then(|rest| rest.strip_suffix('›'));
     !value.contains(char::is_alphanumeric)
-        || stand_in.is_some_and(|number| number.parse::<usize>().is_ok())
+        || is_stand_in(value)
         || value.strip_prefix('$').is_some_and(is_small_number)
         || value.strip_prefix('{').is_some_and(is_plain_word)
         || value == "%s"
+}
+
+pub(super) fn is_stand_in(value: &str) -> bool {
+    let number = value.strip_prefix('‹').and_then(|rest| rest.strip_suffix('›'));
+    number.is_some_and(|number| number.parse::<usize>().is_ok())
 }

@@ -1,6 +1,9 @@
 //! Conceals the private values in a finished report. It visits the serialized report, so that it covers new fields too.
 
 use super::Privacy;
+use super::credentials::{is_credential, is_environment};
+use super::labels::{conceal_labelled_values, is_stand_in};
+use super::urls::conceal_logins_in;
 use causet_report::outcome::{Quotation, Report};
 use serde_json::Value;
 use std::mem::take;
@@ -32,7 +35,12 @@ impl Privacy {
         }
 
         // The user has asked for rows and checks by name, and exhibits were concealed while they were copied.
-        let rows = take(&mut report.rows);
+        let mut rows = take(&mut report.rows);
+        for (name, value) in rows.iter_mut().flatten().flat_map(|row| &mut row.fields) {
+            if report.by.contains(name) {
+                self.conceal_credentials(name, value);
+            }
+        }
         let results = take(&mut report.results);
         let exhibits = take(&mut report.exhibits);
         let glance = take(&mut report.glance);
@@ -47,6 +55,22 @@ impl Privacy {
         report.exhibits = exhibits;
         report.glance = glance;
         report.span_attributes = span_attributes;
+    }
+
+    /// To group by a field is to ask for its values, but not for the credentials among them.
+    fn conceal_credentials(&self, field: &str, value: &mut Value) {
+        let stand_in = |part: &str| self.stand_in(part);
+        let is_secret = is_credential(field) || is_environment(field);
+        let shown = match &*value {
+            Value::Null => return,
+            // The web UI has already hidden all private groups.
+            Value::String(text) if is_stand_in(text) => return,
+            Value::String(text) if is_secret => stand_in(text),
+            Value::String(text) => conceal_labelled_values(&conceal_logins_in(text, &stand_in), &stand_in),
+            other if is_secret => stand_in(&other.to_string()),
+            _ => return,
+        };
+        *value = Value::String(shown);
     }
 
     /// Returns whether anything was replaced.

@@ -40,10 +40,22 @@ pub fn is_route_pattern(word: &str) -> bool {
 
 /// Takes a regular expression for a URL too.
 pub(super) fn conceal_words(text: &str, stand_in: StandIn<'_>) -> String {
+    replace_words(
+        text,
+        |word| if has_query(word) { conceal_url(word, stand_in) } else { without_credentials(word, stand_in) },
+    )
+}
+
+/// Leaves the queries and fragments.
+pub(super) fn conceal_logins_in(text: &str, stand_in: StandIn<'_>) -> String {
+    replace_words(text, |word| without_credentials(word, stand_in))
+}
+
+fn replace_words(text: &str, replace: impl Fn(&str) -> String) -> String {
     let mut shown = String::with_capacity(text.len());
     for piece in text.split_inclusive(ends_word) {
         let word = piece.trim_end_matches(|letter| ends_word(letter) || ".,:;')]".contains(letter));
-        shown += &if has_query(word) { conceal_url(word, stand_in) } else { without_credentials(word, stand_in) };
+        shown += &replace(word);
         shown += &piece[word.len()..];
     }
     shown
@@ -65,7 +77,7 @@ fn has_query(word: &str) -> bool {
 
 /// The name of the user goes too: it is often a token.
 fn without_credentials(url: &str, stand_in: StandIn<'_>) -> String {
-    let Some((scheme, rest)) = url.split_once("://") else { return url.to_owned() };
+    let Some((scheme, rest)) = url.split_once("://") else { return without_login_of_dsn(url, stand_in) };
     let authority = rest.split(['/', '?', '#']).next().unwrap_or_default();
 
     // A port that is no number is the beginning of a password with a slash.
@@ -74,5 +86,14 @@ fn without_credentials(url: &str, stand_in: StandIn<'_>) -> String {
     match authority.rfind('@').or_else(|| rest.find('@').filter(|_| is_cut)) {
         Some(at) => format!("{scheme}://{}{}", stand_in(&rest[..at]), &rest[at..]),
         None => url.to_owned(),
+    }
+}
+
+/// Go's driver for MySQL has no scheme: `app:password@tcp(db:3306)/shop`.
+fn without_login_of_dsn(word: &str, stand_in: StandIn<'_>) -> String {
+    let address = ["@tcp(", "@tcp6(", "@unix("].iter().find_map(|network| word.rfind(network));
+    match address.filter(|at| word[..*at].contains(':')) {
+        Some(at) => stand_in(&word[..at]) + &word[at..],
+        None => word.to_owned(),
     }
 }
