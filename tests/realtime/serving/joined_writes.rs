@@ -96,32 +96,33 @@ fn writes_that_return_values_do_not_share_the_limit_of_a_transaction() {
     assert!(client.say(r#"CALL joined-writes null [["SET","a","1"]]"#).starts_with("-ERR"));
 }
 
-/// Alone, only the first write would be given up during this outage.
 #[test]
-fn they_outlast_an_outage_that_is_longer_than_the_patience_for_one_write() {
+fn they_outlast_an_outage_that_is_shorter_than_the_patience_for_one_write() {
     let mut team = Team::with_value("cache", "old");
     let mut client = team.client(1);
     (2..=3).for_each(|server| team.kill(server));
 
     let writes: String = (1..=20).map(|number| format!("SET key {number}\r\n")).collect();
     client.0.get_mut().write_all(writes.as_bytes()).unwrap();
-    std::thread::sleep(Duration::from_secs(5));
+    std::thread::sleep(Duration::from_millis(500));
     team.start(2, &[]);
 
     assert!((1..=20).all(|_| client.reply() == b"+OK"));
     assert_eq!(client.ready().say("GET key"), "20");
 }
 
-/// The server can't see whether such a client has closed its connection.
+/// The server can't always see whether a client has closed its connection.
 #[test]
-fn a_pipeline_that_fills_the_connection_has_the_patience_of_one_write() {
+fn a_pipeline_has_the_patience_of_one_write() {
     let mut team = Team::with_value("cache", "old");
-    let mut client = team.client(1);
+    let clients = [team.client(1), team.client(1)];
     (2..=3).for_each(|server| team.kill(server));
 
-    client.0.get_mut().write_all("SET key new\r\n".repeat(4000).as_bytes()).unwrap();
-    let reply = String::from_utf8(client.reply()).unwrap();
-    assert!(reply.contains("UNKNOWN"), "{reply}");
+    for (mut client, writes) in clients.into_iter().zip([100, 4000]) {
+        client.0.get_mut().write_all("SET key new\r\n".repeat(writes).as_bytes()).unwrap();
+        let reply = String::from_utf8(client.reply()).unwrap();
+        assert!(reply.contains("UNKNOWN"), "{reply}");
+    }
 }
 
 /// An attribute of each span of an operation, in the order of their starts.

@@ -66,9 +66,9 @@ fn paxos_rejects_null_and_names_that_share_an_instance() {
     }
     client.converse(&[(r#"CALL propose "k7" true"#, "true"), ("CALL learn 7", "true")]);
 
-    for name in [r#""color""#, r#""lock7""#, r#""k07""#, r#""""#, "[7]"] {
+    for name in [r#""color""#, r#""lock7""#, r#""k07""#, r#""""#, "[7]", "-1", "null"] {
         for command in [format!("CALL propose {name} 11"), format!("CALL learn {name}")] {
-            assert!(client.say(&command).starts_with("-ERR"), "{command}");
+            assert_eq!(client.say(&command), r#"-ERR the key must be an instance number, such as 7 or "k7""#);
         }
     }
     client.converse(&[("CALL propose 0 22", "22")]);

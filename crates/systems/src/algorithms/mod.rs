@@ -19,6 +19,8 @@ mod two_phase;
 mod zab;
 
 pub use kv::resolver::ResolvingKv;
+#[cfg(feature = "serve")]
+pub(crate) use paxos::is_instance as is_paxos_instance;
 
 use crate::node::System;
 

@@ -242,7 +242,7 @@ impl Session {
                             words.first().is_some_and(|name| !name.eq_ignore_ascii_case(b"MAPREDUCE"));
                         used += tokio::select! {
                             biased;
-                            further = self.respond(&words, &input[used..], stream.as_ref(), &mut output) => further,
+                            further = self.respond(&words, &input[used..], &mut output) => further,
                             () = abandoned(stream.as_ref()), if may_be_abandoned => return None,
                         };
                     }
@@ -264,7 +264,7 @@ impl Session {
 
     /// Appends the reply to a command, and to those in the input after it that share its operation. Returns how many bytes
     /// of that input are done.
-    async fn respond(&mut self, words: &[Vec<u8>], after: &[u8], stream: &TcpStream, output: &mut Vec<u8>) -> usize {
+    async fn respond(&mut self, words: &[Vec<u8>], after: &[u8], output: &mut Vec<u8>) -> usize {
         // A caller's span is the parent of one command only.
         let may_join = self.is_admitted && self.multi.is_none() && self.parent.is_none();
         if may_join
@@ -282,7 +282,7 @@ impl Session {
         let gateway = self.gateway.clone();
         if may_join && let Some(run) = self.write_run(words, after, &gateway.joined_bytes) {
             let done = run.end;
-            self.write_together(run, stream, output).await;
+            self.write_together(run, output).await;
             return done;
         }
 

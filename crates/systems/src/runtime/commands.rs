@@ -16,7 +16,7 @@ use crate::algorithms::common::multi_key::{
 };
 use crate::algorithms::common::transaction::{StepError, parse_integer};
 use crate::algorithms::common::{bytes_of, text_of};
-use crate::algorithms::needs_upgrade;
+use crate::algorithms::{is_paxos_instance, needs_upgrade};
 use crate::formats::{json_text, json_value};
 use crate::node::{ClientOperation, Response};
 use crate::trace_context::TraceParent;
@@ -99,7 +99,7 @@ fn too_large() -> String {
     format!("ERR the values have more than {MAX_READ_BYTES} bytes; ask for fewer keys")
 }
 
-pub(super) fn output(response: Response) -> Result<Value, String> {
+fn output(response: Response) -> Result<Value, String> {
     match response {
         Response::Ok(output) => Ok(output),
         Response::Fail => Err(FAILED.to_owned()),
@@ -264,6 +264,12 @@ impl Session {
             && matches!(&*operation.function, MULTI_GET | SMALL_MULTI_GET)
         {
             return Ok(Frame::text(&json_text(&self.multi_get(operation.input).await?)));
+        }
+        if self.gateway.about.entry.id == "paxos"
+            && matches!(&*operation.function, "propose" | "learn")
+            && !operation.key.as_ref().is_some_and(is_paxos_instance)
+        {
+            return Err(r#"ERR the key must be an instance number, such as 7 or "k7""#.to_owned());
         }
         if operation.input.as_str().is_some_and(|text| text.starts_with('\0')) && operation.function == "count" {
             return Err("ERR the text begins with a zero byte".to_owned());

@@ -4,25 +4,19 @@
 //! performed alone. So does one for which the server's budget has no room.
 
 use super::clients::Session;
-use super::commands::{output, value};
+use super::commands::value;
 use super::pipelined::LOOKAHEAD;
 use super::resp::{self, Frame};
 use super::transactions::frame;
 use crate::algorithms::common::joined::{self, JOINED_WRITES};
 use crate::algorithms::common::syntax::parse_step;
-use crate::algorithms::common::{PATIENCE, text_of};
-use crate::node::{ClientOperation, Response};
+use crate::algorithms::common::text_of;
+use crate::node::ClientOperation;
 use causet_checkers::history::Value;
-use std::time::Duration;
-use tokio::net::TcpStream;
 use tokio::sync::{Semaphore, SemaphorePermit};
-use tokio::time::sleep;
 
 /// What a word may need in a log entry besides its text.
 const WORD_OVERHEAD_BYTES: usize = 8;
-/// With this many unread bytes, a connection's receive window may be full. It is half of the smallest usual window.
-const CONGESTED_BYTES: usize = 32 << 10;
-const CONGESTION_POLL_PERIOD: Duration = Duration::from_millis(250);
 
 /// The most bytes that a command needs in a log entry, where a byte above 127 takes two.
 fn cost(words: &[Vec<u8>]) -> usize {
@@ -89,17 +83,9 @@ impl Session {
     }
 
     /// Appends a reply for each write of a run.
-    pub(super) async fn write_together(&mut self, run: WriteRun<'_>, stream: &TcpStream, replies: &mut Vec<u8>) {
+    pub(super) async fn write_together(&mut self, run: WriteRun<'_>, replies: &mut Vec<u8>) {
         let count = run.commands.len();
-        let output = tokio::select! {
-            biased;
-            output = self.perform(ClientOperation::new(JOINED_WRITES, None, Value::list(run.commands))) => output,
-            () = may_hide_close(stream) => {
-                // The system's client is still at work, so the next operation needs another.
-                self.is_new = true;
-                output(Response::Unknown)
-            }
-        };
+        let output = self.perform(ClientOperation::new(JOINED_WRITES, None, Value::list(run.commands))).await;
         drop(run.permit);
 
         for position in 0..count {
@@ -109,17 +95,6 @@ impl Session {
             };
             reply.write(self.version, replies);
         }
-    }
-}
-
-/// Returns if the patience for one write is over, and the client may have gone unnoticed. A run has the patience of all its
-/// writes, but the end of a connection can't pass a full window. Only a reply shows then whether the client is still there.
-async fn may_hide_close(stream: &TcpStream) {
-    sleep(Duration::from_nanos(PATIENCE)).await;
-
-    let mut unread = vec![0; CONGESTED_BYTES];
-    while stream.peek(&mut unread).await.is_ok_and(|length| length < CONGESTED_BYTES) {
-        sleep(CONGESTION_POLL_PERIOD).await;
     }
 }
 

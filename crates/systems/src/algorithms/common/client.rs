@@ -2,7 +2,7 @@
 //! an unknown outcome if a write may still take effect.
 
 use super::machine::kv::Kv;
-use super::machine::{Request, StateMachine, joined};
+use super::machine::{Request, StateMachine};
 use crate::node::{ClientOperation, Effects, MILLISECOND, NodeId, NodeInput, Process, Response, Setup, Timer};
 use causet_checkers::history::Value;
 use serde::de::DeserializeOwned;
@@ -15,7 +15,7 @@ const ATTEMPT: u64 = 200 * MILLISECOND;
 /// The pause before the next attempt if the leader is unknown or busy.
 const PAUSE: u64 = 20 * MILLISECOND;
 /// After this time, the client gives up the operation.
-pub(crate) const PATIENCE: u64 = 4000 * MILLISECOND;
+const PATIENCE: u64 = 4000 * MILLISECOND;
 /// The probability of an attempt at a random server although the leader is known.
 const ANYBODY: f64 = 0.1;
 const TIMER: Timer = Timer::new("attempt");
@@ -102,8 +102,6 @@ pub struct SessionClient<M: ClientMessage, R> {
     sequence: u64,
     request: Option<Request<M::Machine>>,
     since: u64,
-    /// Joined writes get as much time as they would have had one after the other.
-    patience: u64,
     /// Whether the timer ends a pause, and not an attempt without a response.
     pausing: bool,
     of: PhantomData<fn() -> (M, R)>,
@@ -122,7 +120,6 @@ impl<M: ClientMessage, R: Serialize + DeserializeOwned + Clone + Debug + Send + 
             sequence: setup.last_number(),
             request: None,
             since: 0,
-            patience: PATIENCE,
             pausing: false,
             of: PhantomData,
         }
@@ -175,7 +172,7 @@ impl<M: ClientMessage, R: Serialize + DeserializeOwned + Clone + Debug + Send + 
         if !self.pausing {
             self.leader = None;
         }
-        if out.elapsed() < self.since + self.patience {
+        if out.elapsed() < self.since + PATIENCE {
             return self.attempt(false, out);
         }
         // A read has no effect, but a write may still be in the log of a server and take effect later.
@@ -197,7 +194,6 @@ impl<M: ClientMessage, R: Serialize + DeserializeOwned + Clone + Debug + Send + 
                     self.sequence += 1;
                     self.request = Some(request);
                     self.since = out.elapsed();
-                    self.patience = PATIENCE * joined::commands(&operation).map_or(1, |writes| writes.len() as u64);
                     self.attempt(true, out);
                 }
                 None => out.complete(Response::Fail),

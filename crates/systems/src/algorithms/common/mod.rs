@@ -35,8 +35,6 @@ pub use bank::{
 };
 pub(crate) use binary::{bytes_of, text_of};
 pub use channel::{Channel, ChannelPiece};
-#[cfg(feature = "serve")]
-pub(crate) use client::PATIENCE;
 pub(crate) use client::asks_and_replies;
 pub use client::{Ask, ClientMessage, Reply, Result, SessionClient};
 pub(crate) use compaction::Compaction;

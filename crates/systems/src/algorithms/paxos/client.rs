@@ -1,7 +1,7 @@
 //! The client: sends a request to a server, and to another one if there is no response.
 
 use super::{Choice, Message, Record, allowance};
-use crate::node::{ClientOperation, Effects, NodeId, NodeInput, Process, Response, Setup, Timer};
+use crate::node::{Effects, NodeId, NodeInput, Process, Response, Setup, Timer};
 use causet_checkers::history::Value;
 use std::fmt::{self, Write};
 
@@ -44,21 +44,20 @@ impl Client {
 }
 
 /// The instance of a key is the number in its name.
-fn instance(operation: &ClientOperation) -> u64 {
-    if let Some(number) = operation.key.as_ref().and_then(Value::as_int) {
+fn instance(key: &Value) -> u64 {
+    if let Some(number) = key.as_int() {
         return number as u64;
     }
-    let name = operation.key.as_ref().and_then(Value::as_str).unwrap_or_default();
-    name.trim_start_matches(|c: char| !c.is_ascii_digit()).parse().unwrap_or(0)
+    key.as_str().unwrap_or_default().trim_start_matches(|c: char| !c.is_ascii_digit()).parse().unwrap_or(0)
 }
 
-/// Whether the key is `7` or `"k7"`. Other names share instances, so that `"color"` would return the value of `"size"`. A
+/// Whether a key is like `7` or `"k7"`. Other keys share instances, so that `"color"` would return the value of `"size"`. A
 /// server rejects them; the simulator takes them for integers, since a script may call its only key `x`.
-fn has_own_instance(operation: &ClientOperation) -> bool {
-    match &operation.key {
-        None | Some(Value::Int(_)) => true,
-        Some(Value::Str(name)) => name.strip_prefix('k').unwrap_or(name) == instance(operation).to_string(),
-        Some(_) => false,
+pub(crate) fn is_instance(key: &Value) -> bool {
+    match key {
+        Value::Int(number) => *number >= 0,
+        Value::Str(name) => name.strip_prefix('k').unwrap_or(name) == instance(key).to_string(),
+        _ => false,
     }
 }
 
@@ -68,18 +67,17 @@ impl Process for Client {
 
     fn step(&mut self, input: NodeInput<Message, Record>, effects: &mut Effects<'_, Message, Record>) {
         match input {
-            NodeInput::Invoke(operation) if self.setup.is_served() && !has_own_instance(&operation) => {
-                effects.complete(Response::Fail);
-            }
             NodeInput::Invoke(operation) => {
                 let value = match (&*operation.function, &operation.input) {
                     ("propose", Value::Int(number)) => Some(Choice::Int(*number)),
                     // Null is the result if nothing is chosen.
-                    ("propose", value) if !value.is_nil() && has_own_instance(&operation) => Some(Choice::of(value)),
+                    ("propose", value) if !value.is_nil() && operation.key.as_ref().is_none_or(is_instance) => {
+                        Some(Choice::of(value))
+                    }
                     ("learn", _) => None,
                     _ => return effects.complete(Response::Fail),
                 };
-                self.current = Some((instance(&operation), value));
+                self.current = Some((operation.key.as_ref().map_or(0, instance), value));
                 self.attempts = 0;
                 self.attempt(effects);
             }

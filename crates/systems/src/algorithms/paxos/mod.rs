@@ -24,6 +24,8 @@ use crate::registry::Entry;
 use acceptor::Acceptor;
 use causet_checkers::history::Value;
 use client::Client;
+#[cfg(feature = "serve")]
+pub(crate) use client::is_instance;
 use invariants::Invariants;
 use proposer::Proposer;
 use serde::{Deserialize, Serialize};
