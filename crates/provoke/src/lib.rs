@@ -203,11 +203,12 @@ impl<'a> Provocation<'a> {
         let reached = runtime.block_on(application.connect::<http_body_util::Empty<hyper::body::Bytes>>());
         reached.map_err(|error| ProvokeError::Unreachable(format!("{}: {error}", application.origin())))?;
 
+        let unlogged = Unlogged::read(database.as_mut())?;
         let proxy = Some(Proxy::start(listen, &application, &runtime)?);
         Ok(Self {
             database,
             has_started_log: false,
-            unlogged: Unlogged::default(),
+            unlogged,
             redis: scratch.redis.map(Redis::open).transpose()?,
             application,
             proxy,
@@ -218,7 +219,7 @@ impl<'a> Provocation<'a> {
         })
     }
 
-    /// Names what a restore leaves as it is.
+    /// Names what is neither restored nor watched.
     pub fn omissions(&mut self) -> Result<Vec<String>> {
         self.database.omissions()
     }
@@ -226,7 +227,6 @@ impl<'a> Provocation<'a> {
     /// Starts the undo log, and records the requests of `test`. That gets the address of the proxy, and a function that says
     /// whether it should end early.
     pub fn record<T>(&mut self, test: impl FnOnce(&str, &dyn Fn() -> bool) -> T) -> Result<T> {
-        self.unlogged = Unlogged::read(self.database.as_mut())?;
         self.knowledge.catalog = self.database.install_log()?;
         self.has_started_log = true;
         self.watch_idle_application()?;

@@ -30,13 +30,7 @@ pub(crate) struct Party {
     pub position: u64,
     pub has_written: bool,
     pub is_reader: bool,
-}
-
-impl Party {
-    fn has_safe_method(&self) -> bool {
-        let method = self.name.split(' ').next().unwrap_or_default();
-        method.parse::<hyper::Method>().is_ok_and(|method| method.is_safe())
-    }
+    pub has_safe_method: bool,
 }
 
 /// Whether a race of a GET only shows a page twice, whose first visit has an effect. A link that logs in is more than that.
@@ -267,7 +261,7 @@ impl Describer<'_> {
         let pair = self.pair(outcome, &self.table_names(&race.harm.tables()));
         let released_forms = self.released_forms(trial, &pair);
         let has_gain = trial.serial.gain(&race.concurrent.run, catalog).is_some()
-            && !(self.first.has_safe_method() && is_same_page(trial, race, catalog));
+            && !(self.first.has_safe_method && is_same_page(trial, race, catalog));
         let severity =
             Some(if outcome == PairOutcome::WrongData || has_gain { Severity::High } else { Severity::Medium });
         TriedPair { released_forms, ..self.with_routes(ProvokedPair { race: Some(reported), severity, ..pair }) }

@@ -287,6 +287,7 @@ fn party(recorded: &Recorded, has_written: bool) -> Party {
         position: recorded.number,
         has_written,
         is_reader: false,
+        has_safe_method: recorded.request.method.is_safe(),
     }
 }
 

@@ -46,7 +46,7 @@ fn only_a_change_beyond_the_log_stops_a_run_on_postgres() {
         recorder.finish()
     };
 
-    run(&["UPDATE a SET n = n + 1"]).expect(0, "1 serializable");
+    assert!(!run(&["UPDATE a SET n = n + 1"]).expect(0, "1 serializable").notes.contains("not watched"));
     run(&["UPDATE a SET n = n + 1", "REFRESH MATERIALIZED VIEW total"])
         .expect(2, "not as it was; changes to these can't be undone: the materialized view total");
     // Only a replay gets this far, since the sequence stays advanced.

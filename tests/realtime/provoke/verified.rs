@@ -195,7 +195,9 @@ fn fixtures_from_dumps_on_mysql() {
     assert_eq!(own_dump(&database), first_state);
 
     let application = Application::start(&database, Workers::Many, |_, _, _| Ok(Reply::Status(200)));
-    Ending::of(database.provoke(&application).args(["--", "true"])).expect(4, "not compared: the database other");
+    let notes =
+        Ending::of(database.provoke(&application).args(["--", "true"])).expect(4, "restored the database").notes;
+    assert!(!notes.contains("not watched"), "{notes}");
 }
 
 #[test]

@@ -115,7 +115,7 @@ pub(crate) trait Scratch: Send {
     /// Names each missing right, and whatever else would keep a restore from working. It changes nothing.
     fn obstacles(&mut self) -> Result<Vec<String>>;
 
-    /// Names what a restore leaves as it is.
+    /// Names what a restore leaves as it is, and what [`Scratch::unlogged`] could not read either.
     fn omissions(&mut self) -> Result<Vec<String>>;
 
     /// The present state of what the log does not cover, as far as we can read it.
@@ -252,6 +252,17 @@ fn damaged_log() -> ProvokeError {
 
 /// Whether an attempt has failed with one of these codes, and there is still time for another.
 fn may_retry<T>(result: &Result<T>, conflicts: &[&str], began: Instant) -> bool {
-    let Err(ProvokeError::Database(SqlFailure { code: Some(code), .. })) = result else { return false };
-    conflicts.contains(&code.as_str()) && began.elapsed() < CONFLICT_TIMEOUT
+    result.as_ref().is_err_and(|error| has_code(error, conflicts)) && began.elapsed() < CONFLICT_TIMEOUT
+}
+
+fn has_code(error: &ProvokeError, codes: &[&str]) -> bool {
+    matches!(error, ProvokeError::Database(SqlFailure { code: Some(code), .. }) if codes.contains(&code.as_str()))
+}
+
+/// Adds the name of the object to an error of the database.
+fn while_reading(name: &str, mut error: ProvokeError) -> ProvokeError {
+    if let ProvokeError::Database(failure) = &mut error {
+        failure.message = format!("can't read {name}: {}", failure.message);
+    }
+    error
 }

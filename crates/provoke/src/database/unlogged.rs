@@ -8,7 +8,6 @@ use std::collections::{BTreeMap, BTreeSet};
 pub(crate) type Digests = BTreeMap<String, String>;
 
 /// The first state of all that the log does not cover.
-#[derive(Default)]
 pub(crate) struct Unlogged(Digests);
 
 impl Unlogged {

@@ -36,6 +36,7 @@ impl Names<'_> {
             position: seen.position,
             has_written: seen.is_writer(),
             is_reader: false,
+            has_safe_method: seen.is_safe(),
         });
         Describer { first, second, knowledge, shows_values: self.shows_values }
     }

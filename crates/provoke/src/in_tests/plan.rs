@@ -38,7 +38,7 @@ impl Seen {
     }
 
     pub(super) fn is_safe(&self) -> bool {
-        matches!(&*self.real.method, "GET" | "HEAD" | "OPTIONS")
+        self.real.method.parse::<hyper::Method>().is_ok_and(|method| method.is_safe())
     }
 
     /// A request that the test has made fail is no specification.

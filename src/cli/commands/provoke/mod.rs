@@ -278,7 +278,7 @@ fn provoke(
 
 fn warn_of_omissions(omissions: &[String], context: &Context) {
     if !omissions.is_empty() {
-        context.warn(&format!("changes to these can't be undone, and are not compared: {}", omissions.join(", ")));
+        context.warn(&format!("changes to these can't be undone, and are not watched: {}", omissions.join(", ")));
     }
 }
 

@@ -39,6 +39,8 @@ const OWN_SETTINGS: &str = "SET sql_mode = 'NO_AUTO_VALUE_ON_ZERO,ALLOW_INVALID_
 const ROW_HAS_CHANGED: &str = "1020";
 /// That, ER_LOCK_WAIT_TIMEOUT, ER_LOCK_DEADLOCK and ER_DUP_ENTRY: the application has written in between.
 const CONFLICTS: [&str; 4] = [ROW_HAS_CHANGED, "1205", "1213", "1062"];
+/// ER_DBACCESS_DENIED_ERROR, ER_TABLEACCESS_DENIED_ERROR and ER_COLUMNACCESS_DENIED_ERROR.
+const ACCESS_DENIED: [&str; 3] = ["1044", "1142", "1143"];
 /// ER_BAD_FIELD_ERROR.
 const UNKNOWN_COLUMN: &str = "1054";
 /// ER_CANT_UPDATE_USED_TABLE_IN_SF_OR_TRG, which MariaDB may give our triggers under `LOCK TABLES`.
@@ -65,6 +67,8 @@ pub(super) struct Mysql {
     door: Option<Door>,
     /// Why each guard rejects a change, in the order of their ids.
     guard_reasons: Vec<String>,
+    /// The tables of other databases that our user may not read.
+    unwatched: BTreeSet<String>,
 }
 
 /// How often the server has run the statements whose effects our triggers may miss.
@@ -104,6 +108,7 @@ impl Mysql {
             session,
             url: url.clone(),
             own,
+            unwatched: BTreeSet::new(),
             schema,
             counters: Counters::default(),
             own_tick: 0,
@@ -400,7 +405,7 @@ impl Scratch for Mysql {
     }
 
     fn omissions(&mut self) -> Result<Vec<String>> {
-        Ok(objects::neighbors(&mut self.session)?.iter().map(|name| format!("the database {name}")).collect())
+        Ok(self.unwatched.iter().cloned().collect())
     }
 
     fn unlogged(&mut self) -> Result<Digests> {
@@ -415,8 +420,11 @@ impl Scratch for Mysql {
             for table in tables {
                 // Our user may be allowed to write a table, but not to read it.
                 let statement = format!("CHECKSUM TABLE {}.{}", identifier(&database), identifier(&table));
-                if let Some([_, checksum]) = self.session.records(&statement).unwrap_or_default().pop() {
-                    digests.insert(format!("the table {database}.{table}"), checksum);
+                let name = format!("the table {database}.{table}");
+                match self.session.records(&statement) {
+                    Ok(rows) => digests.extend(rows.into_iter().map(|[_, checksum]| (name.clone(), checksum))),
+                    Err(error) if super::has_code(&error, &ACCESS_DENIED) => drop(self.unwatched.insert(name)),
+                    Err(error) => return Err(super::while_reading(&name, error)),
                 }
             }
         }

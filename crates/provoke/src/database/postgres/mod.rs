@@ -7,7 +7,10 @@
 
 mod record;
 
-use super::{Digests, GateState, Heartbeats, Pending, Scratch, Session, Step, damaged_log, may_retry, number};
+use super::{
+    Digests, GateState, Heartbeats, Pending, Scratch, Session, Step, damaged_log, has_code, may_retry, number,
+    while_reading,
+};
 use crate::error::{ProvokeError, Result};
 use crate::rows::{Catalog, Column, ColumnId, Delta, Row, Table, TableId, ValueKind};
 use std::collections::BTreeSet;
@@ -17,8 +20,10 @@ const TABLES: &str = include_str!("tables.sql");
 const RESTORE: &str = include_str!("restore.sql");
 const GUARD: &str = include_str!("guard.sql");
 const LARGE_OBJECTS: &str = include_str!("large_objects.sql");
-/// A foreign table may be huge, or its server may be down.
-const FIRST_DIGEST_TIMEOUT: &str = "10s";
+/// A foreign table may be huge.
+const FOREIGN_DIGEST_TIMEOUT: &str = "10s";
+const INSUFFICIENT_PRIVILEGE: &str = "42501";
+const QUERY_CANCELED: &str = "57014";
 /// The first half of the key of our advisory locks, as in `install.sql`.
 const LOCK_CLASS: i32 = 1_667_331_443;
 /// lock_not_available, deadlock_detected, serialization_failure, unique_violation and exclusion_violation: the application has
@@ -42,7 +47,7 @@ pub(super) struct Postgres {
     roots: Vec<Root>,
     /// The tick that the gate holds.
     closed_at: Option<i64>,
-    /// What `unlogged.sql` names, but could not be read at first; `None` before that attempt.
+    /// What `unlogged.sql` names, but was forbidden or too slow to read at first; `None` before that attempt.
     unwatched: Option<BTreeSet<String>>,
 }
 
@@ -206,14 +211,11 @@ impl Scratch for Postgres {
     }
 
     fn omissions(&mut self) -> Result<Vec<String>> {
-        self.session.values(
-            "SELECT format(CASE relkind WHEN 'm' THEN 'the materialized view %s' ELSE 'the foreign table %s' END, oid::regclass)
-            FROM pg_class WHERE relkind IN ('m', 'f')
-            UNION ALL SELECT format('the table %s of an extension', objid::regclass) FROM pg_depend JOIN pg_class ON oid = objid
-            WHERE classid = 'pg_class'::regclass AND deptype = 'e' AND relkind = 'r'
-            UNION ALL SELECT 'tables that the command alters or drops, which only a superuser can prevent'
-            WHERE current_setting('is_superuser') = 'off'",
-        )
+        let mut omissions: Vec<String> = self.unwatched.iter().flatten().cloned().collect();
+        if self.session.value("SHOW is_superuser")? == "off" {
+            omissions.push("tables that the command alters or drops, which only a superuser can prevent".to_owned());
+        }
+        Ok(omissions)
     }
 
     fn unlogged(&mut self) -> Result<Digests> {
@@ -221,16 +223,19 @@ impl Scratch for Postgres {
         let mut digests: Digests = attributes.into_iter().map(|[name, value]| (name, value)).collect();
 
         let is_first = self.unwatched.is_none();
-        let timeout = if is_first { FIRST_DIGEST_TIMEOUT } else { "0" };
         let mut unwatched = self.unwatched.clone().unwrap_or_default();
-        for [name, query] in self.session.records(include_str!("unlogged.sql"))? {
+        for [name, query, is_foreign] in self.session.records(include_str!("unlogged.sql"))? {
             if unwatched.contains(&name) {
                 continue;
             }
+
+            let has_timeout = is_first && is_foreign == "t";
+            let timeout = if has_timeout { FOREIGN_DIGEST_TIMEOUT } else { "0" };
             match self.insist_on_values(&format!("SET LOCAL statement_timeout = '{timeout}'; {query}")) {
                 Ok(digest) => drop(digests.insert(name, digest.concat())),
-                Err(_) if is_first => drop(unwatched.insert(name)),
-                Err(error) => return Err(error),
+                Err(error) if is_first && has_code(&error, &[INSUFFICIENT_PRIVILEGE]) => drop(unwatched.insert(name)),
+                Err(error) if has_timeout && has_code(&error, &[QUERY_CANCELED]) => drop(unwatched.insert(name)),
+                Err(error) => return Err(while_reading(&name, error)),
             }
         }
 

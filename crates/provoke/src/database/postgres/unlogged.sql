@@ -1,4 +1,4 @@
--- The data that the log does not cover, each with a query for a digest of its content.
+-- The data that the log does not cover, each with a query for a digest of its content, and whether another server has it.
 SELECT
     format(
         CASE relkind WHEN 'm' THEN 'the materialized view %s' WHEN 'f' THEN 'the foreign table %s' ELSE 'the table %s of an extension' END,
@@ -6,7 +6,8 @@ SELECT
     ),
     CASE WHEN relispopulated THEN
         format('SELECT concat(count(*), '' '', sum(hashtextextended((summed.*)::text COLLATE "C", 0))) FROM %s AS summed', oid::regclass)
-    ELSE 'SELECT ''not populated''' END
+    ELSE 'SELECT ''not populated''' END,
+    relkind = 'f'
 FROM pg_class
 WHERE relkind = 'm'
     -- What the application can't write may change by itself, as a log file does.
@@ -21,4 +22,5 @@ UNION ALL SELECT
     'large objects',
     'SELECT concat(count(*), '' '', sum(hashtextextended(
         concat(oid, '' '', CASE WHEN pg_has_role(lomowner, ''USAGE'') THEN sha256(lo_get(oid)) END), 0
-    ))) FROM pg_largeobject_metadata'
+    ))) FROM pg_largeobject_metadata',
+    false
