@@ -69,3 +69,53 @@ fn a_folder_without_a_ledger_and_an_edited_run_file_are_replaced() {
     assert!(SIMULATED.iter().zip(first).all(|(name, earlier)| desk.read(name) != earlier));
     assert_eq!(desk.read("notes.txt"), MINE);
 }
+
+#[test]
+fn an_edited_run_file_is_replaced_only_by_its_own_replay() {
+    let desk = Desk::new();
+    desk.run(SIMULATE).exits(0);
+    desk.write("copy.toml", desk.read("run.toml"));
+    let edited = desk.read("run.toml").replace("seed = 1", "seed = 2");
+    desk.write("run.toml", &edited);
+
+    for command in [SIMULATE, "simulate --replay copy.toml --out ."] {
+        assert!(!desk.run(command).exits(2).says("`run.toml` is not from").stdout.contains("linearizable"));
+        assert_eq!(desk.read("run.toml"), edited);
+    }
+    desk.run("simulate --replay run.toml --out .").exits(0);
+    desk.run(SIMULATE).exits(0);
+}
+
+#[test]
+fn a_broken_or_missing_ledger_does_not_give_a_history_away() {
+    let mine = "{\"process\":\"a\",\"f\":\"get\",\"call\":1,\"return\":2,\"status\":\"ok\"}\n";
+    let desk = Desk::new();
+    desk.run(SIMULATE).exits(0);
+    desk.write("history.jsonl", mine);
+
+    desk.write(".causet-files.json", "{");
+    desk.run(SIMULATE).exits(2).says("`.causet-files.json` can't be read");
+    fs::remove_file(desk.join(".causet-files.json")).unwrap();
+    desk.run(SIMULATE).exits(2).says("`history.jsonl` is not from");
+    assert_eq!(desk.read("history.jsonl"), mine);
+}
+
+#[cfg(unix)]
+#[test]
+fn the_folder_of_a_gate_keeps_foreign_files_with_and_without_a_ledger() {
+    let gate = "gate --run -- true";
+    for name in ["traces/my.jsonl", "traces/.notes", "lost.txt", ".tests.jsonl"] {
+        let desk = Desk::new();
+        desk.run(gate).exits(4);
+        let path = format!("causet-gate/{name}");
+        desk.write(&path, MINE);
+
+        desk.run(gate).exits(2).says(name);
+        fs::remove_file(desk.join("causet-gate/.causet-files.json")).unwrap();
+        desk.run(gate).exits(2).says(name);
+        assert_eq!(desk.read(&path), MINE);
+
+        fs::remove_file(desk.join(&path)).unwrap();
+        desk.run(gate).exits(4);
+    }
+}

@@ -132,7 +132,8 @@ pub(in crate::cli) fn run(args: &Arguments, global: &Global) -> Result<u8, Strin
         }
 
         let folder = if args.seeds.is_some() { out(id) } else { out(&format!("{id}-{}", experiment.seed)) };
-        let options = SimulateOptions { shrink: args.shrink.is_some(), out: Some(folder.clone()) };
+        let options =
+            SimulateOptions { shrink: args.shrink.is_some(), out: Some(folder.clone()), replayed: args.replay.clone() };
         let faults =
             args.faults.as_ref().map(|text| FaultList::parse(text, experiment.system, args.beyond)).transpose()?;
         let of = |seed: u64| of_seed(&experiment, seed, args.hard, faults.as_ref());
@@ -142,7 +143,7 @@ pub(in crate::cli) fn run(args: &Arguments, global: &Global) -> Result<u8, Strin
 
         let mut report = if let Some(program) = program {
             let shrink = args.shrink.map(|time| time.unwrap_or(SHRINK_TIME));
-            let options = ProgramOptions { shrink, required_faults, is_replay: args.replay.is_some() };
+            let options = ProgramOptions { shrink, required_faults, replayed: args.replay.clone() };
             let simulation = ProgramSimulation::new(program, options, context);
             match args.seeds.clone() {
                 None => simulation.one(&first, &folder)?,

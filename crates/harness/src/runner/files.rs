@@ -15,8 +15,20 @@ use std::path::Path;
 
 /// The name of a run's history in its folder.
 pub const HISTORY_FILE: &str = "history.jsonl";
-pub(super) const TRACES_FILE: &str = "traces.otlp.jsonl";
+pub const TRACES_FILE: &str = "traces.otlp.jsonl";
 pub const MANIFEST_FILE: &str = "faults.json";
+/// The faults of a simulated run.
+pub const TRUTH_FILE: &str = "truth.json";
+/// What `simulate --replay` repeats.
+pub const RUN_FILE: &str = "run.toml";
+/// What `run --replay` repeats.
+pub const SCHEDULE_FILE: &str = "schedule.toml";
+/// The script that an exhaustive search has found.
+pub const SCRIPT_FILE: &str = "exhaustive.txt";
+/// The report of `maelstrom`.
+pub const PAGE_FILE: &str = "report.html";
+/// The spans of the recorder, in the store of `gate --run`.
+pub const RECORDER_FILE: &str = "recorder.jsonl";
 const LOCK_FILE: &str = ".lock";
 
 /// `faults.json`: what was tested, what it should guarantee, and when faults were active.

@@ -51,8 +51,10 @@ pub use cluster::LeaderTrouble;
 pub use cluster::{CallError, ClientConnection, ClusterUnderTest, OperationCall, Surroundings};
 pub use cluster::{ClusterFailure, Role};
 pub use disruption::Disruption;
-pub use files::MANIFEST_FILE;
-pub use files::{HISTORY_FILE, RunManifest};
+pub use files::{
+    HISTORY_FILE, MANIFEST_FILE, PAGE_FILE, RECORDER_FILE, RUN_FILE, RunManifest, SCHEDULE_FILE, SCRIPT_FILE,
+    TRACES_FILE, TRUTH_FILE,
+};
 pub use inventory::NodesFolder;
 pub(crate) use last_words::{last_words, quote_log};
 pub use out_folder::{NODES_FOLDER, OutFolder};

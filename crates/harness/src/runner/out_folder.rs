@@ -1,30 +1,35 @@
 //! The guard of an output folder: a subcommand replaces only the files that Causet wrote.
 //!
-//! Most of our files show that by their content. A history or a trace file looks like anyone's, so the folder has a ledger
-//! with their checksums, and with the names in our subfolders. `inventory` keeps those of `nodes/`.
+//! A history or a trace file looks like anyone's, and a `run.toml` may have been edited. So the folder has a ledger with their
+//! checksums, and with the names in our subfolders. `inventory` keeps those of `nodes/`.
 
-use super::files::{HISTORY_FILE, MANIFEST_FILE, TRACES_FILE};
+use super::files::{
+    HISTORY_FILE, MANIFEST_FILE, PAGE_FILE, RECORDER_FILE, RUN_FILE, SCHEDULE_FILE, SCRIPT_FILE, TRACES_FILE,
+    TRUTH_FILE,
+};
 use super::inventory::{self, NodesFolder};
 use serde::de::IgnoredAny;
 use serde::{Deserialize, Serialize};
 use std::collections::{BTreeMap, BTreeSet};
 use std::fs::{self, File};
-use std::io::{self, BufReader, Read, Write};
+use std::io::{self, BufReader, Read};
 use std::path::{Path, PathBuf};
 
 /// The folder for the logs and data of the nodes.
 pub const NODES_FOLDER: &str = "nodes";
-const TRUTH_FILE: &str = "truth.json";
 const LEDGER_FILE: &str = ".causet-files.json";
 
-/// The files that have this text near their beginning if they are ours. Users may edit them, and replay them in place.
-const SIGNATURES: [(&str, &str); 4] = [
-    ("run.toml", "# To run this again: causet simulate"),
-    ("schedule.toml", "# To run this again: causet run"),
-    ("exhaustive.txt", "# Found by trying all orders of messages"),
-    ("report.html", "<title>causet "),
+/// In a folder without a ledger, a file is ours if it has this text near its beginning.
+const SIGNATURES: [(&str, &str); 3] = [
+    (RUN_FILE, "# To run this again: causet simulate"),
+    (SCHEDULE_FILE, "# To run this again: causet run"),
+    (SCRIPT_FILE, "# Found by trying all orders of messages"),
 ];
-const SIGNATURE_WINDOW_BYTES: u64 = 4096;
+const PAGE_SIGNATURE: &str = "<title>causet ";
+/// Each operation of a run ends with its attempts.
+const HISTORY_SIGNATURE: &str = "\",\"attempts\":[";
+const TRACES_SIGNATURE: &str = "{\"resourceSpans\":";
+const SIGNATURE_WINDOW_BYTES: u64 = 1 << 16;
 
 /// The right to write some files of a folder. Dropping it records their content as ours.
 #[derive(Debug)]
@@ -37,17 +42,22 @@ pub struct OutFolder {
 impl OutFolder {
     /// Fails if something under one of these names is not ours. It changes nothing.
     pub fn check(path: &Path, names: &[&str]) -> io::Result<()> {
-        let ledger = Ledger::read(path);
+        Self::check_for_replay(path, names, None)
+    }
+
+    /// The file that a run replays may be replaced even if the user has edited it.
+    pub fn check_for_replay(path: &Path, names: &[&str], replayed: Option<&Path>) -> io::Result<()> {
+        let ledger = Ledger::read(path)?;
+        let replayed = replayed.and_then(|file| file.canonicalize().ok());
         for &name in names {
+            let entry = path.join(name);
             if name == NODES_FOLDER {
-                inventory::require_own(&path.join(name), &earlier_nodes(path))?;
-            } else if let Some(Entry::Folder(listed)) = ledger.0.get(name)
-                && path.join(name).is_dir()
-            {
-                if let Some(added) = visible_content(&path.join(name))?.difference(listed).next() {
+                inventory::require_own(&entry, &earlier_nodes(path))?;
+            } else if entry.is_dir() {
+                if let Some(added) = foreign_in_store(&entry, ledger.0.get(name))? {
                     return Err(foreign(&format!("{name}/{added}")));
                 }
-            } else if path.join(name).is_file() && !is_own(path, name, &ledger)? {
+            } else if entry.is_file() && Some(entry.canonicalize()?) != replayed && !is_own(path, name, &ledger)? {
                 return Err(foreign(name));
             }
         }
@@ -56,12 +66,17 @@ impl OutFolder {
 
     /// Checks the names, and creates the folder.
     pub fn claim(path: &Path, names: &[&str]) -> io::Result<Self> {
-        Self::check(path, names)?;
+        Self::claim_for_replay(path, names, None)
+    }
+
+    /// As [`OutFolder::claim`], with the exception of [`OutFolder::check_for_replay`].
+    pub fn claim_for_replay(path: &Path, names: &[&str], replayed: Option<&Path>) -> io::Result<Self> {
+        Self::check_for_replay(path, names, replayed)?;
         fs::create_dir_all(path)?;
 
         let listed: Vec<String> = names.iter().copied().filter(|name| needs_ledger(name)).map(str::to_owned).collect();
         if !listed.is_empty() {
-            let mut ledger = Ledger::read(path);
+            let mut ledger = Ledger::read(path)?;
             ledger.0.extend(listed.iter().map(|name| (name.clone(), Entry::Open)));
             ledger.write(path)?;
         }
@@ -75,33 +90,32 @@ impl OutFolder {
 }
 
 impl Drop for OutFolder {
+    /// After an error, the entries stay open, as after a kill.
     fn drop(&mut self) {
         if self.listed.is_empty() {
             return;
         }
 
-        let mut ledger = Ledger::read(&self.path);
+        let Ok(mut ledger) = Ledger::read(&self.path) else { return };
         for name in self.listed.drain(..) {
             match Entry::of(&self.path.join(&name)) {
                 Ok(entry) => ledger.0.insert(name, entry),
                 Err(_) => ledger.0.remove(&name),
             };
         }
-        // After an error, the entries stay open, as after a kill.
         let _ = ledger.write(&self.path);
     }
 }
 
 pub(super) fn foreign(name: &str) -> io::Error {
-    io::Error::other(format!("`{name}` is not from an earlier run; move it, or choose another folder with --out"))
+    io::Error::other(format!(
+        "`{name}` is not from an earlier run, or was edited; move it, or choose another folder with --out"
+    ))
 }
 
-fn signature(name: &str) -> Option<&'static str> {
-    SIGNATURES.iter().find(|(known, _)| *known == name).map(|(_, signature)| *signature)
-}
-
+/// The others show by their content that they are ours, and nobody edits them.
 fn needs_ledger(name: &str) -> bool {
-    signature(name).is_none() && ![NODES_FOLDER, MANIFEST_FILE, TRUTH_FILE].contains(&name)
+    ![NODES_FOLDER, MANIFEST_FILE, TRUTH_FILE, PAGE_FILE].contains(&name)
 }
 
 fn is_own(folder: &Path, name: &str, ledger: &Ledger) -> io::Result<bool> {
@@ -111,20 +125,37 @@ fn is_own(folder: &Path, name: &str, ledger: &Ledger) -> io::Result<bool> {
         return Ok(true);
     }
 
-    if let Some(signature) = signature(name) {
-        let mut head = Vec::new();
-        File::open(path)?.take(SIGNATURE_WINDOW_BYTES).read_to_end(&mut head)?;
-        return Ok(memchr::memmem::find(&head, signature.as_bytes()).is_some());
-    }
-    if !needs_ledger(name) {
-        return Ok(RunDescription::read(&path).is_some());
-    }
-
-    Ok(match ledger.0.get(name) {
-        None | Some(Entry::Folder(_)) => false,
-        Some(Entry::Open) => true,
-        Some(Entry::Written(written)) => *written == checksum(&path)?,
+    Ok(match (name, ledger.0.get(name)) {
+        (PAGE_FILE, _) => has_signature(&path, PAGE_SIGNATURE),
+        (MANIFEST_FILE | TRUTH_FILE, _) => RunDescription::read(&path).is_some(),
+        (_, None | Some(Entry::Folder(_))) => false,
+        (_, Some(Entry::Open)) => true,
+        (_, Some(Entry::Written(written))) => *written == checksum(&path)?,
     })
+}
+
+fn has_signature(path: &Path, signature: &str) -> bool {
+    let mut head = Vec::new();
+    let read = open_file(path).and_then(|file| file.take(SIGNATURE_WINDOW_BYTES).read_to_end(&mut head));
+    read.is_ok() && memchr::memmem::find(&head, signature.as_bytes()).is_some()
+}
+
+/// The first name in a store that no run has written. Without a list, as after a kill, only the form of a name can tell.
+fn foreign_in_store(store: &Path, entry: Option<&Entry>) -> io::Result<Option<String>> {
+    let is_own = |name: &String| match entry {
+        // Readers of a store leave these too.
+        _ if name == ".lock" || name.starts_with(".causet-") || name.starts_with(".archiving") => true,
+        Some(Entry::Folder(listed)) => listed.contains(name),
+        _ => name == RECORDER_FILE || is_segment_name(name),
+    };
+    Ok(inventory::content(store)?.into_iter().find(|name| !is_own(name)))
+}
+
+/// Such as `traces-2026-12-27T11-22-24.922.parquet`.
+fn is_segment_name(name: &str) -> bool {
+    let rest = name.strip_prefix("traces-").unwrap_or_default();
+    let time = ["-logs.otlp", ".otlp", ".parquet"].iter().find_map(|ending| rest.strip_suffix(ending));
+    time.is_some_and(|time| time.contains('T') && time.bytes().all(|byte| b"0123456789-T.".contains(&byte)))
 }
 
 /// What `faults.json` and `truth.json` have in common.
@@ -168,32 +199,46 @@ enum Entry {
 
 impl Entry {
     fn of(path: &Path) -> io::Result<Self> {
-        if path.is_dir() { visible_content(path).map(Self::Folder) } else { checksum(path).map(Self::Written) }
+        if path.is_dir() {
+            Ok(Self::Folder(inventory::content(path)?.into_iter().collect()))
+        } else {
+            checksum(path).map(Self::Written)
+        }
     }
-}
-
-/// Readers of a store leave hidden files in it.
-fn visible_content(folder: &Path) -> io::Result<BTreeSet<String>> {
-    Ok(inventory::content(folder)?.into_iter().filter(|name| !name.starts_with('.')).collect())
 }
 
 impl Ledger {
-    fn read(folder: &Path) -> Self {
-        let text = fs::read(folder.join(LEDGER_FILE)).unwrap_or_default();
-        if let Ok(ledger) = serde_json::from_slice(&text) {
-            return ledger;
+    fn read(folder: &Path) -> io::Result<Self> {
+        let damaged = |error: &dyn std::error::Error| {
+            io::Error::other(format!("`{LEDGER_FILE}` can't be read ({error}); choose another folder with --out"))
+        };
+        match fs::read(folder.join(LEDGER_FILE)) {
+            Ok(text) => serde_json::from_slice(&text).map_err(|error| damaged(&error)),
+            Err(error) if error.kind() == io::ErrorKind::NotFound => Self::of_content(folder),
+            Err(error) if folder.is_dir() => Err(damaged(&error)),
+            Err(error) => Err(error),
         }
-
-        // Releases before 0.1.9 kept no ledger, and a copy may lack hidden files. There, a run's description vouches for its files.
-        let mut ledger = Self::default();
-        if RunDescription::of_folder(folder).is_some() {
-            ledger.0.extend([HISTORY_FILE, TRACES_FILE].map(|name| (name.to_owned(), Entry::Open)));
-        }
-        ledger
     }
 
+    /// Releases before 0.1.9 kept no ledger, and a copy may lack hidden files.
+    fn of_content(folder: &Path) -> io::Result<Self> {
+        let mut signatures = SIGNATURES.to_vec();
+        if RunDescription::of_folder(folder).is_some() {
+            signatures.extend([(HISTORY_FILE, HISTORY_SIGNATURE), (TRACES_FILE, TRACES_SIGNATURE)]);
+        }
+
+        let own = signatures.into_iter().filter(|(name, signature)| has_signature(&folder.join(name), signature));
+        let entries = own.map(|(name, _)| Ok((name.to_owned(), Entry::of(&folder.join(name))?)));
+        entries.collect::<io::Result<_>>().map(Self)
+    }
+
+    /// A kill leaves the old ledger or the new one.
     fn write(&self, folder: &Path) -> io::Result<()> {
-        File::create(folder.join(LEDGER_FILE))?.write_all(&serde_json::to_vec(self)?)
+        let temporary = folder.join(format!("{LEDGER_FILE}.{}", std::process::id()));
+        let written = fs::write(&temporary, serde_json::to_vec(self)?);
+        written.and_then(|()| fs::rename(&temporary, folder.join(LEDGER_FILE))).inspect_err(|_| {
+            let _ = fs::remove_file(&temporary);
+        })
     }
 }
 

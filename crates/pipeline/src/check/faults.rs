@@ -1,23 +1,20 @@
 //! The faults of a run, as recorded in the `truth.json` of a simulated one or the `faults.json` of a real one.
 
 use crate::Context;
+use crate::inputs::runs::is_named;
 pub(crate) use crate::inputs::runs::is_of_run;
-use crate::inputs::runs::{TRUTH_FILE, is_named};
 use causet_checkers::history::History;
 use causet_formats::input::again;
-use causet_harness::runner::{HISTORY_FILE, RunManifest};
+use causet_harness::runner::{HISTORY_FILE, RUN_FILE, RunManifest, TRACES_FILE, TRUTH_FILE};
 use causet_lab::truth::{self, Truth};
 use causet_report::outcome::{CheckResult, FaultWindow, Report};
 use causet_traces::store::SpanStore;
 use std::collections::BTreeMap;
 use std::path::Path;
 
-pub(crate) const TRACES_FILE: &str = "traces.otlp.jsonl";
-
 /// Whether a history is in the directory of a simulated run, which begins in the initial state of its model.
 pub(crate) fn is_simulated(history: &Path) -> bool {
-    is_named(history, HISTORY_FILE)
-        && [TRUTH_FILE, "run.toml"].iter().all(|name| history.with_file_name(name).is_file())
+    is_named(history, HISTORY_FILE) && [TRUTH_FILE, RUN_FILE].iter().all(|name| history.with_file_name(name).is_file())
 }
 
 /// All faults of the run that has written a file, by the clock of the file's operations. `carrier` has their spans if the file

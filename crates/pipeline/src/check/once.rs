@@ -1,9 +1,10 @@
 //! A run is checked once. Its traces have the operations of its history again, so they only explain it.
 
-use super::faults::{TRACES_FILE, is_of_run};
+use super::faults::is_of_run;
 use super::request::{CheckOptions, absolute};
 use crate::{Data, OperationOrder};
 use causet_formats::input::InputPlace;
+use causet_harness::runner::TRACES_FILE;
 use causet_harness::runner::{HISTORY_FILE, MANIFEST_FILE};
 use std::collections::BTreeSet;
 use std::path::{Path, PathBuf};

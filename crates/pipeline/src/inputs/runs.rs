@@ -1,9 +1,7 @@
 //! Recognizes the files of a simulated or a real run by their names.
 
-use causet_harness::runner::MANIFEST_FILE;
+use causet_harness::runner::{MANIFEST_FILE, TRUTH_FILE};
 use std::path::Path;
-
-pub(crate) const TRUTH_FILE: &str = "truth.json";
 
 /// Where a real and a simulated run record their faults.
 pub(super) const FAULT_FILES: [&str; 2] = [MANIFEST_FILE, TRUTH_FILE];

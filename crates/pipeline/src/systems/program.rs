@@ -15,7 +15,7 @@ use causet_systems::node::{PROTOCOL_ERROR, System};
 use causet_systems::sim::{Recording, Run, simulate};
 use std::fs;
 use std::ops::RangeInclusive;
-use std::path::Path;
+use std::path::{Path, PathBuf};
 use std::time::{Duration, Instant};
 
 const NO_WRITE: &str = "no write succeeded, so nothing was tested";
@@ -33,8 +33,8 @@ pub struct ProgramOptions {
     pub shrink: Option<Duration>,
     /// The faults without whose effect the result is inconclusive.
     pub required_faults: RequiredFaults,
-    /// A replay repeats one run, and is not expected to exercise everything.
-    pub is_replay: bool,
+    /// The file of a replay, which repeats one run, and is not expected to exercise everything.
+    pub replayed: Option<PathBuf>,
 }
 
 /// The runs of a program.
@@ -131,7 +131,8 @@ impl<'a> ProgramSimulation<'a> {
         let in_folder = |error| format!("{}: {error}", folder.display());
         let names = [&RUN_FILES[..], &[MANIFEST_FILE, NODES_FOLDER]].concat();
         // Shrinking may take minutes, so a refusal comes first.
-        OutFolder::check(folder, &names).map_err(in_folder)?;
+        let replayed = self.options.replayed.clone();
+        OutFolder::check_for_replay(folder, &names, replayed.as_deref()).map_err(in_folder)?;
 
         let perform = |experiment: &Experiment| {
             self.context.begin("simulating");
@@ -169,9 +170,9 @@ impl<'a> ProgramSimulation<'a> {
         let broken = judgement.wrong.iter().find(|(by, ..)| *by == JudgedBy::Invariant);
         let broken = broken.map(|(_, invariant, _)| format!("the run violated the invariant `{invariant}`"));
         let mut manifest = manifest(&shown, &run, run.ending_ns.is_some() && failure.is_none());
-        let claim = OutFolder::claim(folder, &names).map_err(in_folder)?;
+        let claim = OutFolder::claim_for_replay(folder, &names, replayed.as_deref()).map_err(in_folder)?;
         let nodes = claim.renew_nodes().map_err(in_folder)?;
-        let mut report = report_run((shown, run, judgement), Some(folder), self.context);
+        let mut report = report_run((shown, run, judgement), Some(folder), replayed.as_deref(), self.context);
         require_faults(&mut report, experiment, &self.options.required_faults);
         report.errors.extend(write_logs(&audit, &nodes.path()).err());
 
@@ -195,7 +196,7 @@ impl<'a> ProgramSimulation<'a> {
         if !coverage.has_written() && experiment.planned.is_empty() {
             return Some(NO_WRITE);
         }
-        (coverage.lacks_cas() && !coverage.declines_cas() && !self.options.is_replay).then_some(NO_CAS)
+        (coverage.lacks_cas() && !coverage.declines_cas() && self.options.replayed.is_none()).then_some(NO_CAS)
     }
 
     fn add_problem(&mut self, seed: u64, problem: Option<String>) {
@@ -214,7 +215,7 @@ impl<'a> ProgramSimulation<'a> {
 
         self.notes.extend(coverage.notes());
         self.warnings.extend(coverage.warning_about_destroyed_data());
-        if !self.options.is_replay && self.problems.is_empty() {
+        if self.options.replayed.is_none() && self.problems.is_empty() {
             self.warnings.extend(coverage.warnings_about_reports());
             // A failure may have kept clients from a node.
             if !is_violated {

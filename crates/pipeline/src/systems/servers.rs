@@ -1,7 +1,7 @@
 //! What the servers of a run add to the verdict on its history: their logs around a violation, and the races in their spans.
 
-use crate::check::faults::TRACES_FILE;
 use crate::{Context, Inputs, RaceOptions};
+use causet_harness::runner::TRACES_FILE;
 use causet_harness::runner::{Disruption, ServerLogs, TrialPlan};
 use causet_report::outcome::{Answer, Coverage, LiveRun, RemarkKind, Report, ViolationPeriod};
 use causet_report::units::counted;

@@ -7,7 +7,7 @@ use causet_checkers::history::History;
 use causet_checkers::order::Sort;
 use causet_formats::sidenotes::Sidenotes;
 use causet_formats::{self as formats, json_text};
-use causet_harness::runner::{HISTORY_FILE, MANIFEST_FILE, OutFolder, RunManifest};
+use causet_harness::runner::{HISTORY_FILE, MANIFEST_FILE, OutFolder, RUN_FILE, RunManifest, TRACES_FILE, TRUTH_FILE};
 use causet_lab::{self as lab, Experiment, FaultChoice, Judgement, Script, files};
 use causet_report::outcome::{
     Answer, CheckResult, Circumstances, FaultSummary, InputError, LabReport, MutantRow, Report, RunFailure, ScriptRun,
@@ -27,7 +27,7 @@ use std::path::{Path, PathBuf};
 use std::sync::atomic::{AtomicU64, Ordering};
 
 /// The files of a simulated run.
-pub(super) const RUN_FILES: [&str; 4] = [HISTORY_FILE, "traces.otlp.jsonl", "truth.json", "run.toml"];
+pub(super) const RUN_FILES: [&str; 4] = [HISTORY_FILE, TRACES_FILE, TRUTH_FILE, RUN_FILE];
 
 /// What to do with a run beside checking it.
 #[derive(Clone, Debug, Default)]
@@ -36,14 +36,23 @@ pub struct SimulateOptions {
     pub shrink: bool,
     /// The folder for `history.jsonl`, `traces.otlp.jsonl`, `truth.json` and `run.toml`.
     pub out: Option<PathBuf>,
+    /// The `run.toml` that is replayed. It may be replaced even if it was edited.
+    pub replayed: Option<PathBuf>,
 }
 
 /// Runs and checks an experiment. The explanations of its violations come from the history, the traces, the list of faults
 /// and the invariants.
 pub fn simulate(experiment: &Experiment, options: &SimulateOptions, context: &Context) -> Report {
+    let replayed = options.replayed.as_deref();
+    if let Some(folder) = &options.out
+        && let Err(error) = OutFolder::check_for_replay(folder, &RUN_FILES, replayed)
+    {
+        return Report { errors: vec![file_error(folder, &error)], ..Report::new("simulate") };
+    }
+
     let smaller = minimize(experiment, options.shrink, context);
     let (run, judgement) = lab::perform(&smaller, Recording::Full, Shrink::Auto);
-    let mut report = report_run((smaller, run, judgement), options.out.as_deref(), context);
+    let mut report = report_run((smaller, run, judgement), options.out.as_deref(), replayed, context);
     require_faults(&mut report, experiment, &named_faults(experiment));
     report
 }
@@ -52,12 +61,13 @@ pub fn simulate(experiment: &Experiment, options: &SimulateOptions, context: &Co
 pub(super) fn report_run(
     (smaller, run, judgement): (Experiment, Run, Judgement),
     out: Option<&Path>,
+    replayed: Option<&Path>,
     context: &Context,
 ) -> Report {
     let mut report = Report::new("simulate");
     let mut simulation = describe(&smaller, &run, &judgement);
     if let Some(folder) = out {
-        simulation.files = write(folder, &smaller, &run, &judgement, context, &mut report);
+        simulation.files = write(folder, replayed, &smaller, &run, &judgement, context, &mut report);
     }
     report.results = judgement.results;
     for result in &mut report.results {
@@ -114,7 +124,7 @@ pub fn simulate_seeds(
             Vec::from_iter(write_run_file(&folder, &smaller).map_err(|error| report.errors.push(error)))
         } else {
             let (run, judgement) = lab::perform(&smaller, Recording::Full, Shrink::Auto);
-            write(&folder, &smaller, &run, &judgement, context, &mut report)
+            write(&folder, None, &smaller, &run, &judgement, context, &mut report)
         };
         if let Some(LabReport::Search(search)) = &mut report.lab {
             search.files = files;
@@ -360,6 +370,7 @@ pub fn traces(experiment: &Experiment, run: &Run) -> SpanStore {
 /// Writes the files of a run and returns their paths.
 fn write(
     folder: &Path,
+    replayed: Option<&Path>,
     experiment: &Experiment,
     run: &Run,
     judgement: &Judgement,
@@ -379,7 +390,7 @@ fn write(
         Box::new(|to| to.write_all(files::run_file(experiment).as_bytes())),
     ];
 
-    let _claim = match OutFolder::claim(folder, &RUN_FILES) {
+    let _claim = match OutFolder::claim_for_replay(folder, &RUN_FILES, replayed) {
         Ok(claim) => claim,
         Err(error) => {
             report.errors.push(file_error(folder, &error));
@@ -424,7 +435,7 @@ pub(super) fn write_run_file(folder: &Path, experiment: &Experiment) -> Result<S
         }
     }
 
-    let path = folder.join("run.toml");
+    let path = folder.join(RUN_FILE);
     let written = fs::write(&path, files::run_file(experiment));
     written.map(|()| path.display().to_string()).map_err(|error| file_error(&path, &error))
 }

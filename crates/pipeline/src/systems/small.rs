@@ -4,7 +4,7 @@
 use super::simulate::play_script;
 use crate::{Context, Done};
 use causet_checkers::history::History;
-use causet_harness::runner::OutFolder;
+use causet_harness::runner::{OutFolder, SCRIPT_FILE};
 use causet_lab::{Experiment, Exploration, FaultChoice, Script, explore, measure};
 use causet_report::outcome::{
     Answer, CheckResult, Circumstances, ExhaustiveRun, InputError, LabReport, Report, Sweep, SweepRow, Unknown,
@@ -13,8 +13,6 @@ use causet_systems::sim::faults::Fault;
 use std::fs;
 use std::ops::RangeInclusive;
 use std::path::Path;
-
-const SCRIPT_FILE: &str = "exhaustive.txt";
 
 /// Runs a small configuration in every order of its events. If one violates a property, its script is played, and written
 /// to `exhaustive.txt` in the folder.

@@ -3,10 +3,10 @@
 use super::servers;
 use super::stronger::{Stronger, try_stronger};
 use crate::check::acknowledgments;
-use crate::check::faults::TRACES_FILE;
 use crate::check::recorded_run::{RECOVERS, options, withhold_passes};
 use crate::{CheckOptions, Context, Done, Inputs};
 use causet_formats::json_text;
+use causet_harness::runner::TRACES_FILE;
 use causet_harness::runner::{
     self, ClusterUnderTest, Conducted, Disruption, HISTORY_FILE, OperationSource, RunManifest, TrialPlan,
 };

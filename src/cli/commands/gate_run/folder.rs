@@ -35,7 +35,7 @@ impl RunFolder {
             return Err(foreign());
         }
 
-        let claim = OutFolder::claim(folder, &[STORE])?;
+        let claim = OutFolder::claim(folder, &[STORE, LOSSES, SET_ASIDE])?;
         let store = folder.join(STORE);
         if store.exists() {
             fs::remove_dir_all(&store)?;

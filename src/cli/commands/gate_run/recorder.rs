@@ -8,6 +8,7 @@
 
 use crate::cli::recorders::RecorderFolder;
 use causet_analyses::compare::structure::TestRuns;
+use causet_harness::runner::RECORDER_FILE;
 use causet_pipeline::{self as pipeline, Context, Inputs, kept::LOSSES};
 use causet_traces::store::SpanKind;
 use serde::Deserialize;
@@ -108,7 +109,7 @@ impl Recorder {
 
                 let writer = match &mut kept {
                     Some(writer) => writer,
-                    None => kept.insert(BufWriter::new(File::create(store.join("recorder.jsonl"))?)),
+                    None => kept.insert(BufWriter::new(File::create(store.join(RECORDER_FILE))?)),
                 };
                 writer.write_all(&line)?;
                 writer.write_all(b"\n")?;

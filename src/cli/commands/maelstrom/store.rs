@@ -10,7 +10,7 @@ use std::path::{Path, PathBuf};
 use std::time::Duration;
 
 const STORE: &str = "store";
-pub(super) const PAGE: &str = "report.html";
+pub(super) const PAGE: &str = causet_harness::runner::PAGE_FILE;
 const MAX_HEAD_BYTES: u64 = 16 << 10;
 const TIMEOUT: Duration = Duration::from_secs(30);
 const HTML: &str = "text/html";

@@ -15,7 +15,9 @@ use crate::cli::args::Global;
 use crate::cli::ids::Ids;
 use crate::cli::limits;
 use causet_harness::maelstrom::{MaelstromCluster, NodeProgram, Topology};
-use causet_harness::runner::{ClusterUnderTest, Disruption, OperationSource, OutFolder, TrialPlan, workloads};
+use causet_harness::runner::{
+    ClusterUnderTest, Disruption, OperationSource, OutFolder, SCHEDULE_FILE, TrialPlan, workloads,
+};
 use causet_pipeline::{ClusterTest, Context, Guarantee};
 use causet_report::outcome::{Answer, InputError, RemarkKind, Report};
 use std::ffi::OsString;
@@ -111,7 +113,8 @@ fn perform(setup: Setup, args: &Arguments, context: &Context) -> Result<Report, 
     let Setup { test, mut cluster, source, caveat } = setup;
     if args.shrink.is_some() {
         let out = &test.trial.out;
-        OutFolder::check(out, &[schedule::FILE_NAME]).map_err(|error| format!("{}: {error}", out.display()))?;
+        OutFolder::check_for_replay(out, &[SCHEDULE_FILE], args.replay.as_deref())
+            .map_err(|error| format!("{}: {error}", out.display()))?;
     }
 
     let run = match trial::record(&test, &mut *cluster, source, context) {

@@ -1,16 +1,16 @@
 //! `causet run --shrink` and `--replay`: runs that follow a schedule.
 
-use super::schedule::{FILE_NAME, ScheduleFile};
+use super::schedule::ScheduleFile;
 use super::{Arguments, Setup, perform, setup};
 use crate::cli::args::words;
 use crate::cli::commands::analyze::quoted;
 use crate::cli::{limits, passwords};
-use causet_harness::runner::{Conducted, HISTORY_FILE, RunSchedule, TrialPlan};
+use causet_harness::runner::{Conducted, HISTORY_FILE, OutFolder, RunSchedule, SCHEDULE_FILE, TrialPlan};
 use causet_pipeline::Context;
 use causet_pipeline::systems::shrink_run::{ViolatedRun, shrink_run};
 use causet_report::outcome::{Answer, InputError, RemarkKind, Report};
 use clap::{Args, FromArgMatches};
-use std::path::Path;
+use std::path::{Path, PathBuf};
 use std::time::Duration;
 
 /// The ids of the options that the file of a replay decides.
@@ -56,6 +56,7 @@ pub(super) fn replay(path: &Path, given: &Arguments, context: &Context) -> Resul
     let system = if is_replaced { given.system_words() } else { file.system.clone() };
     let mut args = parse(file.options.iter().chain(&system)).map_err(in_file)?;
     args.shrink = given.shrink;
+    args.replay.clone_from(&given.replay);
     args.fsync_keeps_names |= given.fsync_keeps_names;
     args.trial.out.clone_from(&given.trial.out);
     args.trial.reporting = given.trial.reporting.clone();
@@ -106,7 +107,7 @@ pub(super) fn shrink(
     report: &mut Report,
 ) {
     let Some(result) = report.results.iter().find(|result| result.answer == Answer::Violated) else { return };
-    let (scratch, path) = (trial.out.join(SCRATCH_FOLDER), trial.out.join(FILE_NAME));
+    let (scratch, path) = (unused_scratch_folder(&trial.out), trial.out.join(SCHEDULE_FILE));
     let try_out = |schedule: &RunSchedule, context: &Context| {
         let Setup { mut test, mut cluster, source, .. } = following(schedule, setup(args)?)?;
         (test.trial.out, test.trial.seed) = (scratch.clone(), trial.seed);
@@ -125,13 +126,23 @@ pub(super) fn shrink(
     }
     let hidden = |words: Vec<String>| words.into_iter().map(passwords::hidden).collect();
     let file = ScheduleFile::new(hidden(args.system_words()), hidden(args.option_words(trial.seed)), schedule, &shrunk);
-    if let Err(message) = file.write(&path) {
+    let claim = OutFolder::claim_for_replay(&trial.out, &[SCHEDULE_FILE], args.replay.as_deref());
+    if let Err(message) = claim.map_err(|error| error.to_string()).and_then(|_claim| file.write(&path)) {
         return report.errors.push(InputError { path: shrunk.file, position: None, message });
     }
     report.next.push(format!("causet run --replay {}", quoted(&shrunk.file)));
     if let Some(run) = &mut report.run {
         run.shrunk = Some(shrunk);
     }
+}
+
+/// It is deleted afterwards, so it must be new.
+fn unused_scratch_folder(out: &Path) -> PathBuf {
+    let mut folder = out.join(SCRATCH_FOLDER);
+    while folder.symlink_metadata().is_ok() {
+        folder.as_mut_os_string().push("_");
+    }
+    folder
 }
 
 impl Arguments {

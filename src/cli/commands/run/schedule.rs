@@ -1,12 +1,11 @@
 //! `schedule.toml`: what `causet run --shrink` leaves, and `causet run --replay` reads.
 
 use causet_formats::edited::{parse_toml, read_text};
-use causet_harness::runner::{RunSchedule, ScheduledFault, ScheduledOperation};
+use causet_harness::runner::{RunSchedule, SCHEDULE_FILE, ScheduledFault, ScheduledOperation};
 use causet_report::outcome::ShrunkRun;
 use serde::{Deserialize, Serialize};
 use std::path::Path;
 
-pub(super) const FILE_NAME: &str = "schedule.toml";
 const FORMAT: u32 = 1;
 /// A replay is repeated until the chance that every run misses the violation is below this, but not more often than `MAX_RUNS`.
 const MISS_CHANCE: f64 = 0.01;
@@ -54,7 +53,7 @@ impl ScheduleFile {
             Some(format) if format == i64::from(FORMAT) => {}
             Some(format) => return Err(format!("it has format {format}, and this release reads format {FORMAT}")),
             None if table.contains_key("seed") => return Err("it is for `causet simulate --replay`".to_owned()),
-            None => return Err(format!("expected a {FILE_NAME} of `causet run --shrink`")),
+            None => return Err(format!("expected a {SCHEDULE_FILE} of `causet run --shrink`")),
         }
         let file: Self = parse_toml(&text).map_err(|error| error.to_string())?;
         if file.runs == 0 { Err("runs = 0: expected at least 1".to_owned()) } else { Ok(file) }
@@ -62,7 +61,7 @@ impl ScheduleFile {
 
     pub(super) fn write(&self, path: &Path) -> Result<(), String> {
         let text = toml::to_string(self).map_err(|error| error.to_string())?;
-        let text = format!("# To run this again: causet run --replay {FILE_NAME}\n{text}");
+        let text = format!("# To run this again: causet run --replay {SCHEDULE_FILE}\n{text}");
         std::fs::write(path, text).map_err(|error| format!("{}: {error}", path.display()))
     }
 }
