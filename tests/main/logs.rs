@@ -127,6 +127,23 @@ fn conditions_see_the_last_logged_exception() {
 }
 
 #[test]
+fn a_query_by_the_index_of_a_file_sees_logs() {
+    let exception = json!({"attributes": [attribute("exception.type", "Deadlock")]});
+    let logs = document(&[with(record(2, 1, 17, "gave up"), &exception)]);
+    let folder = Desk::with(&[("spans", spans()), ("logs", logs)]);
+    folder.run("convert spans --to parquet=indexed").exits(0);
+    // The index is used only if it has most of the spans.
+    let more = (2..100).map(|trace| spans().replace(&format!("{:032x}", 1), &format!("{trace:032x}")));
+    folder.write("more", more.collect::<String>());
+    folder.run("convert more --to parquet=others").exits(0);
+
+    for condition in ["exception.type=Deadlock", r#"text("gave up")"#] {
+        folder.run(&["query", "indexed", "others", "logs", "--where", condition]).exits(0).says("1 of 198 spans");
+    }
+    folder.run("query indexed others logs --by exception.type").exits(0).says("Deadlock");
+}
+
+#[test]
 fn an_exception_of_which_only_a_line_is_left_is_unknown() {
     let mut export: Value = serde_json::from_str(&spans()).unwrap();
     let attributes = [attribute("log.severity", "ERROR"), attribute("log.exception", true)];

@@ -11,7 +11,7 @@ use crate::traces::query::{QueryOptions, QueryTally, query};
 use crate::{Context, Done, Inputs};
 use causet_formats::traces::parquet::{Sweep, TraceBatch, WantedTraces};
 use causet_report::outcome::Report;
-use causet_traces::store::{SpanStore, Synopsis, trace_key};
+use causet_traces::store::{SpanLogs, SpanStore, Synopsis, trace_key};
 use foldhash::HashSet;
 use std::path::PathBuf;
 use std::sync::Arc;
@@ -115,6 +115,7 @@ fn in_batches(
     let period = [options.filter.period(synopsis.latest)];
     let skips = options.filter.has_period() && catalog.indexed_spans() >= scale.small_spans;
     log::debug!("reading {} batches by the index; only some columns: {}", sweep.batches(), needs.is_some());
+    let mut logs = if tally.reads_events(&synopsis) { catalog.logs(how) } else { SpanLogs::default() };
     let mut duplicates = vec![0; catalog.indexed.len()];
     for batch in (0..sweep.batches()).take_while(|_| context.stopped().is_none()) {
         context.at("aggregating", Done::Items(batch as u64, sweep.batches() as u64));
@@ -127,6 +128,7 @@ fn in_batches(
                 let (mut spans, by_input) = spans.distinct();
                 files.into_iter().zip(by_input).for_each(|(file, count)| duplicates[file] += count);
                 spans.settle_contradictions(contradiction_fails);
+                spans.join_logs(&mut logs);
                 if options.conceals_groups {
                     context.privacy().learn(&spans);
                 }

@@ -13,7 +13,7 @@ use causet_formats::traces::otlp::logs_index::IndexedLogs;
 use causet_formats::traces::parquet::{IndexedFile, TraceSearch, WantedTraces};
 use causet_report::units::show_count;
 use causet_traces::calls::JobOrigins;
-use causet_traces::store::{SpanStore, StoreBuilder, Synopsis, trace_key};
+use causet_traces::store::{SpanLogs, SpanStore, StoreBuilder, Synopsis, trace_key};
 use foldhash::HashSet;
 use std::collections::BTreeSet;
 use std::fs::File;
@@ -204,6 +204,15 @@ impl Catalog {
     pub(crate) fn scan_others(&self, how: (&Inputs, Scale, &Context), take: impl FnMut(SpanStore) + Send) {
         let (inputs, scale, context) = how;
         scan_places(&self.others, inputs, context, scale.piece_spans, take);
+    }
+
+    /// The log records of all inputs.
+    pub(crate) fn logs(&self, (inputs, scale, context): (&Inputs, Scale, &Context)) -> SpanLogs {
+        let is_indexed =
+            |place: &&InputPlace| matches!(place, InputPlace::File { path, .. } if IndexedLogs::open(path).is_some());
+        let places = Vec::from_iter(self.places.iter().filter(is_indexed).chain(&self.others).cloned());
+        let (_, mut rest) = scan_places(&places, inputs, &context.silent(), scale.piece_spans, drop);
+        std::mem::take(&mut rest.logs)
     }
 
     /// Reads the traces with these keys, and perhaps the spans that link to them. `None` if they do not fit into memory.

@@ -197,6 +197,11 @@ impl<'a> QueryTally<'a> {
         })
     }
 
+    /// Whether the answer may depend on the events of spans, and so on log records.
+    pub(crate) fn reads_events(&self, all: &Synopsis) -> bool {
+        !self.event_keys().is_empty() || self.searches_whole_spans(all)
+    }
+
     /// `None` if the query needs whole spans. The synopsis is that of all inputs.
     pub(crate) fn outline_needs(&self, all: &Synopsis, context: &Context) -> Option<OutlineNeeds> {
         let (conditions, _, measures) = &self.parsed;
@@ -206,9 +211,8 @@ impl<'a> QueryTally<'a> {
         let keys = keys.into_iter().map(str::to_owned).collect();
         let needs_whole_spans = self.options.conceals_groups
             || self.list.as_ref().is_some_and(TraceList::needs_roots)
-            || !self.event_keys().is_empty()
+            || self.reads_events(all)
             || measures.iter().any(AttributeMeasure::sums_usage)
-            || self.searches_whole_spans(all)
             || conditions.iter().any(concerns_relatives);
         (!needs_whole_spans).then_some(OutlineNeeds { keys, needs_outcomes })
     }
