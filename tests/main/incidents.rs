@@ -108,7 +108,7 @@ fn site(periods: &[(Range<u64>, u64, Change)]) -> Data {
 
 fn analyzed(data: &Data, normal: Option<&Data>) -> Report {
     let mut options = AnalyzeOptions { search: true, ..AnalyzeOptions::default() };
-    normal.iter().for_each(|normal| options.compare_with(&normal.spans, |_| true));
+    normal.iter().for_each(|normal| options.compare_with(&normal.spans, &[], |_| true));
     analyze(data, &options, &Context::default()).unwrap()
 }
 

@@ -71,7 +71,7 @@ fn record(shop: Shop, seed: u64) -> Data {
 
 fn analyzed(normal: Option<Shop>, now: Shop) -> Report {
     let mut options = AnalyzeOptions { search: true, ..AnalyzeOptions::default() };
-    normal.into_iter().for_each(|normal| options.compare_with(&record(normal, 1).spans, |_| true));
+    normal.into_iter().for_each(|normal| options.compare_with(&record(normal, 1).spans, &[], |_| true));
     analyze(&record(now, 2), &options, &Context::default()).unwrap()
 }
 

@@ -84,7 +84,7 @@ fn the_report_is_that_from_memory_and_no_file_stays() {
         let found =
             analyze_in_partitions(&options, (&inputs, &reference), (SMALL, &folder), &context).unwrap().unwrap();
         if !reference.is_empty() {
-            options.compare_with(&pipeline::read(&Inputs::new(&reference), &context).spans, |_| true);
+            options.compare_with(&pipeline::read(&Inputs::new(&reference), &context).spans, &[], |_| true);
         }
         let expected = pipeline::analyze(&pipeline::read(&inputs, &context), &options, &context).unwrap();
         assert!(expected.analysis.summary.unwrap().traces > 1);

@@ -586,7 +586,7 @@ fn traces_get_the_names_of_their_reference() {
         [[(5, "shop"), (10, "shop")], [(10, "shop"), (5, "shop")], [(1, "shop"), (1, "ops")], [(1, "ops"), (1, "shop")]]
     {
         let mut options = AnalyzeOptions::default();
-        options.compare_with(&data(1, 10, before, old).spans, |_| true);
+        options.compare_with(&data(1, 10, before, old).spans, &[], |_| true);
         let report = pipeline::analyze(&data(1000, 200, after, new), &options, &Context::default()).unwrap();
         let cause = report.analysis.root_causes.first().map(|cause| &*cause.service);
         assert!(

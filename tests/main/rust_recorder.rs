@@ -80,3 +80,13 @@ fn check_and_gate_give_the_verdict_of_the_recorder() {
         }
     }
 }
+
+#[test]
+#[should_panic(expected = "no key both")]
+fn maps_that_json_would_make_equal_are_rejected() {
+    let recorder = causet_checkers::recorder::HistoryRecorder::new();
+    let client = recorder.client("ann");
+    client.invoke("put", "x", std::collections::BTreeMap::from([(1, 2)])).ok(());
+    client.invoke("get", "x", ()).ok(std::collections::BTreeMap::from([("1", 2)]));
+    let _ = recorder.json_lines();
+}

@@ -202,7 +202,7 @@ fn test_data_says_where_it_comes_from() {
 }
 
 /// Types that every system or model has under the same name: `Server` is found in the folder of each system.
-const ROLES: &[&str] = &["algorithms/", "models/", "compat/"];
+const ROLES: &[&str] = &["algorithms/", "models/"];
 
 #[test]
 fn a_type_name_leads_to_one_type() {

@@ -1,6 +1,7 @@
 //! Writes a recorded history in the format `jsonl`, as one complete operation on each line.
 
 use crate::history::{History, OPEN, Status, Value};
+use std::collections::BTreeMap;
 use std::fmt::{self, Display, Formatter, Write};
 
 /// Readers ignore the operations of a process with one of these names.
@@ -13,6 +14,7 @@ const RESERVED_NAMES: [&str; 2] = ["nemesis", ":nemesis"];
 #[track_caller]
 pub(super) fn lines(history: &History) -> String {
     let mut text = String::new();
+    let mut keys = BTreeMap::new();
     for index in history.by_call() {
         let process = history.process(index);
         assert!(!RESERVED_NAMES.contains(&process), "the name of the client {process} is reserved in JSON lines");
@@ -20,8 +22,8 @@ pub(super) fn lines(history: &History) -> String {
         let operation = history.operation(index as u32);
         for value in [&operation.key, &operation.input, &operation.output] {
             assert!(
-                is_json(value),
-                "JSON can't represent {value}: numbers must be finite, and keys all text or all integers"
+                is_json(value, &mut keys),
+                "JSON can't represent {value}: numbers must be finite, keys text or integers, and no key both"
             );
         }
 
@@ -49,18 +51,26 @@ fn write_operation(out: &mut String, history: &History, index: usize) -> fmt::Re
     writeln!(out, r#","status":"{}"}}"#, operation.status.id())
 }
 
-/// Whether JSON can represent a value. Integers as keys become text, so they must not stand beside other text.
-fn is_json(value: &Value) -> bool {
+/// Whether JSON can represent a value. Integers as keys become text, so no map of the history may have that text as a key. `keys`
+/// has those of the maps so far, by their text.
+fn is_json<'a>(value: &'a Value, keys: &mut BTreeMap<String, &'a Value>) -> bool {
     match value {
         Value::Float(number) => number.get().is_finite(),
-        Value::List(items) => items.iter().all(is_json),
+        Value::List(items) => items.iter().all(|item| is_json(item, keys)),
         Value::Map(pairs) => {
             let has_text_keys = pairs.iter().all(|(key, _)| matches!(key, Value::Str(_)));
             let has_integer_keys = pairs.iter().all(|(key, _)| matches!(key, Value::Int(_) | Value::BigInt(_)));
-            (has_text_keys || has_integer_keys) && pairs.iter().all(|(_, value)| is_json(value))
+            (has_text_keys || has_integer_keys)
+                && pairs
+                    .iter()
+                    .all(|(key, value)| *keys.entry(key_text(key)).or_insert(key) == key && is_json(value, keys))
         }
         _ => true,
     }
+}
+
+fn key_text(key: &Value) -> String {
+    key.as_str().map_or_else(|| key.to_string(), str::to_owned)
 }
 
 /// Displays a value as JSON.
@@ -81,8 +91,7 @@ impl Display for Json<'_> {
             Value::Map(pairs) => {
                 out.write_char('{')?;
                 for (position, (key, value)) in pairs.iter().enumerate() {
-                    let name = key.as_str().map_or_else(|| key.to_string(), str::to_owned);
-                    write!(out, "{}{}:{}", separator(position), Quoted(&name), Json(value))?;
+                    write!(out, "{}{}:{}", separator(position), Quoted(&key_text(key)), Json(value))?;
                 }
                 out.write_char('}')
             }

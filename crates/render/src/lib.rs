@@ -78,7 +78,7 @@ pub struct Renderer {
     /// How its text can express a character that must not be there as itself.
     pub syntax: Syntax,
     /// The summary for a CI step in Markdown, if the CI system shows it separately.
-    pub summary: Option<fn(&Report) -> String>,
+    summary: Option<fn(&Report) -> String>,
 }
 
 impl Renderer {
@@ -91,10 +91,10 @@ impl Renderer {
         (self.render)(report, look)
     }
 
-    /// [`Renderer::summary`] for the inner form of a report.
+    /// The summary for a CI step, if this format has one.
     #[doc(hidden)]
     pub fn step_summary(&self, report: &Report) -> Option<String> {
-        self.summary.map(|_| markdown::summary(report))
+        self.summary.map(|summary| summary(report))
     }
 }
 

@@ -182,7 +182,7 @@ pub(super) fn record(
 }
 
 pub(super) fn check(test: &ClusterTest, run: Conducted, context: &Context) -> Report {
-    let mut report = test.judge(run, context);
+    let mut report = test.check(run, context);
     let is_own_model = test.request.as_ref().is_some_and(|request| request.program.is_some());
     // Of a database, the traces have only the clients' side.
     if test.command != "probe" && !is_own_model && report.answer() == Some(Answer::Violated) {

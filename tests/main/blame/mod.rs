@@ -116,7 +116,7 @@ fn record(count: u64, write: impl Fn(&mut Request)) -> Data {
 
 fn analyzed(data: &Data, normal: Option<&Data>) -> Report {
     let mut options = AnalyzeOptions { search: true, ..AnalyzeOptions::default() };
-    normal.into_iter().for_each(|normal| options.compare_with(&normal.spans, |_| true));
+    normal.into_iter().for_each(|normal| options.compare_with(&normal.spans, &[], |_| true));
     analyze(data, &options, &Context::default()).unwrap()
 }
 

@@ -157,9 +157,7 @@ fn a_comparison_passes_only_for_what_it_has_compared() {
 
     desk.run("diff base head --report markdown").exits(0).says("nothing could be compared");
 
-    // The released form of the report has no coverage, and must not pass either.
-    let released = causet_report::outcome::Report::from(Diff.run(&desk, None));
-    assert_eq!(released.answer(), Some(Answer::Unknown));
+    assert_eq!(Diff.run(&desk, None).answer(), Some(Answer::Unknown));
 }
 
 #[derive(Clone, Copy, Debug, PartialEq)]

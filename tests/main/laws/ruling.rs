@@ -1,4 +1,4 @@
-//! Only a coverage gives a pass, and the released forms of a report have the verdict of the inner one.
+//! Only a coverage gives a pass, and a stored report keeps its verdict.
 
 use crate::kit::{Random, run};
 use causet_pipeline::{Context, Inputs, RaceOptions};

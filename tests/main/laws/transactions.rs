@@ -86,7 +86,6 @@ fn verdicts_at(desk: &Desk, scale: Scale) -> Verdicts {
     let report = Plan::new(configuration).unwrap().run_at(&Inputs::default(), (scale, desk), &Context::default());
     assert_eq!(report.errors, []);
 
-    let report = causet_report::outcome::Report::from(report);
     let all = report.expectations().iter();
     Verdicts {
         whole: report.answer(),

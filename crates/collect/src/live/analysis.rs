@@ -86,7 +86,7 @@ impl Analyst {
         spans.iter().filter(|span| span.start() >= onset).for_each(|span| is_normal[span.trace()] = false);
         (is_normal.iter().filter(|is_normal| **is_normal).count() >= MIN_REFERENCE_TRACES).then(|| {
             let mut options = self.search.clone();
-            options.compare_with_routed(spans, self.context.routes(), |span| is_normal[spans.span(span).trace()]);
+            options.compare_with(spans, self.context.routes(), |span| is_normal[spans.span(span).trace()]);
             Reference { service: cause.service.clone(), options, since: now }
         })
     }

@@ -151,6 +151,11 @@ pub(crate) struct Selection {
 }
 
 impl Filter {
+    /// The conditions, as a report lists them.
+    pub(crate) fn condition_flags(&self) -> impl Iterator<Item = FilterFlag> {
+        self.conditions.iter().map(|condition| FilterFlag { flag: "where".to_owned(), value: condition.clone() })
+    }
+
     /// Whether traces are selected by what is in them, and not only by time.
     pub(crate) fn selects_spans(&self) -> bool {
         self.trace.is_some() || !self.services.is_empty() || !self.operations.is_empty()

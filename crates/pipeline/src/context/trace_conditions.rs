@@ -3,7 +3,7 @@
 use super::Context;
 use super::filter::{Filter, Selection};
 use super::search::{self, predicate};
-use causet_report::outcome::{Extent, FilterFlag};
+use causet_report::outcome::Extent;
 use causet_traces::conditions::syntax::{Node, SyntaxError};
 use causet_traces::conditions::{attribute_keys, concerns_symptoms, event_attribute, keys_in, other_names};
 use causet_traces::store::SpanStore;
@@ -88,8 +88,7 @@ impl SelectedTraces {
         }
 
         let Selection { keep, account, .. } = &mut selection;
-        let flag = |text: &String| FilterFlag { flag: "where".to_owned(), value: text.clone() };
-        account.asked.extend(filter.conditions.iter().map(flag));
+        account.asked.extend(filter.condition_flags());
         account.matching = Extent::default();
         account.context_spans = 0;
 

@@ -107,7 +107,7 @@ impl ClusterTest {
 
     /// Checks a run against the guarantee.
     #[doc(hidden)]
-    pub fn judge(&self, run: Conducted, context: &Context) -> Report {
+    pub fn check(&self, run: Conducted, context: &Context) -> Report {
         let Conducted { performed, mut summary, mut failures, gap, caveats, claim: _claim, .. } = run;
         let history = self.trial.out.join(HISTORY_FILE).display().to_string();
         let mut report = match &self.guarantee {

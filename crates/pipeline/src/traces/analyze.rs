@@ -64,14 +64,9 @@ impl AnalyzeOptions {
         }
     }
 
-    /// Compares with the selected spans, by position: all spans of some traces of normal operation.
-    pub fn compare_with(&mut self, normal: &SpanStore, counts: impl Fn(usize) -> bool) {
-        self.compare_with_routed(normal, &[], counts);
-    }
-
-    /// The same with the routes that the user has listed.
-    #[doc(hidden)]
-    pub fn compare_with_routed(&mut self, normal: &SpanStore, routes: &[String], counts: impl Fn(usize) -> bool) {
+    /// Compares with the selected spans, by position: all spans of some traces of normal operation. `routes` are those
+    /// that the user has listed.
+    pub fn compare_with(&mut self, normal: &SpanStore, routes: &[String], counts: impl Fn(usize) -> bool) {
         let selected: HashSet<u128> =
             normal.iter().filter(|span| counts(span.index())).map(|span| span.trace_id()).collect();
         let normal = &*normal.repaired().with_names(&Renaming::of(&[normal]).with_routes(routes)).store;

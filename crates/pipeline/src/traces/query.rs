@@ -6,9 +6,7 @@ use crate::context::trace_conditions::{located, missing_namespace};
 use crate::{Context, Data, Error, Filter};
 use causet_formats::query::{AttributeMeasure, GroupOrder, Groups, SpanField};
 use causet_formats::traces::parquet::OutlineNeeds;
-use causet_report::outcome::{
-    Extent, FilterFlag, Filtered, MatchingTrace, QueryRow, RemarkKind, Repair, Report, Unknown,
-};
+use causet_report::outcome::{Extent, Filtered, MatchingTrace, QueryRow, RemarkKind, Repair, Report, Unknown};
 use causet_report::registry::suggest;
 use causet_traces::conditions::syntax::Node;
 use causet_traces::conditions::{
@@ -303,8 +301,7 @@ impl<'a> QueryTally<'a> {
                 (QueryRow::TABLE, omitted as u64)
             }
         };
-        let flag = |condition: &String| FilterFlag { flag: "where".to_owned(), value: condition.clone() };
-        filtered.asked.extend(options.filter.conditions.iter().map(flag));
+        filtered.asked.extend(options.filter.condition_flags());
         filtered.rows.extend((omitted > 0).then(|| (table.to_owned(), omitted)));
         report.filtered = Some(filtered);
 

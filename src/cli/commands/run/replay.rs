@@ -115,7 +115,7 @@ pub(super) fn shrink(
         let mut run = test.record(&mut *cluster, source, context)?;
         // Only a property is shrunk, so the spans need no search for races.
         run.has_server_spans = false;
-        Ok(test.judge(run, context))
+        Ok(test.check(run, context))
     };
     let violated = ViolatedRun { schedule: run.schedule(), begin_ns: run.begin_ns(), result };
     let (schedule, mut shrunk, error) = limits::to_its_end(|| shrink_run(&violated, &try_out, budget, context));

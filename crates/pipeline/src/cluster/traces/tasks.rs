@@ -155,7 +155,7 @@ pub(super) fn conclude(
         let mut options = AnalyzeOptions { search: options.search && counts.is_none(), ..options.clone() };
         if agreed.has_reference && counts.is_none() {
             let normal = if agreed.shares_inputs { read.clone() } else { normal };
-            options.compare_with(&agreed.prepared(normal, true, task)?.0, |_| true);
+            options.compare_with(&agreed.prepared(normal, true, task)?.0, &[], |_| true);
         }
         let (mut report, (sample, _)) = (Report::default(), agreed.prepared(read, false, task)?);
         let policy = &Policy { purpose: agreed.policy(&options).purpose, fail_on: None, ..options.policy() };
