@@ -208,9 +208,8 @@ fn healthy_jobs_dilute_no_limit_on_requests() {
         let found = verdicts_of(&limits, &desk, &linked, false);
         let expected = verdicts_of(&limits, &desk, &whole, false);
         for (at, (found, expected)) in found.answers.iter().zip(&expected.answers).enumerate() {
-            assert!(*found != Answer::Holds || *expected == Answer::Holds, "seed {seed}: {}", limits[at]);
-            assert!(*found != Answer::Unknown || *expected != Answer::Holds, "seed {seed}: {}", limits[at]);
-            seen.extend((*found == Answer::Unknown).then_some(at));
+            assert_eq!(found, expected, "seed {seed}: {}", limits[at]);
+            seen.extend((*found == Answer::Violated).then_some(at));
         }
         if seed % 5 == 0 {
             assert_eq!(verdicts_of(&limits, &desk, &linked, true), found, "seed {seed}");
@@ -274,9 +273,9 @@ fn a_duration_allows_for_an_offset_that_any_other_trace_proves_also_in_partition
 
 #[test]
 fn an_offset_that_prompt_jobs_refute_excuses_no_late_job() {
-    for (last_wait, exit) in [(10 * MS, 0), (8 * SECOND, 1)] {
+    for (last_wait, exit) in [(10 * MS, 0), (8 * SECOND, 3)] {
         for is_linked in [false, true] {
-            // The worker's clock was set forward after the jobs.
+            // The worker's clock was set forward after the prompt job, and nothing shows whether before the other one.
             let mut spans = Proof::CallToWorker.spans(90);
             spans[1].start += 8 * SECOND;
             spans[1].end += 8 * SECOND;
@@ -289,7 +288,7 @@ fn an_offset_that_prompt_jobs_refute_excuses_no_late_job() {
 
             let desk = recorded(&spans);
             desk.expect(r#"trace_duration.max("api", "import") < "2s""#).exits(exit);
-            desk.expect(r#"leads_to("import", "process", within = "2s")"#).exits(3 * exit);
+            desk.expect(r#"leads_to("import", "process", within = "2s")"#).exits(exit);
         }
     }
 }
@@ -329,7 +328,7 @@ fn the_jobs_that_a_service_sends_to_itself_dilute_no_limit_on_its_calls() {
 
     let desk = recorded(&spans);
     for diluted in [r#"latency.p90("api") < "100ms""#, r#"errors.rate("api") < 15%"#, "errors.rate < 15%"] {
-        desk.expect(diluted).exits(3).says("for the requests alone");
+        desk.expect(diluted).exits(1).says("over 10 calls");
     }
     desk.expect(r#"latency.p50("api") < "100ms""#).exits(0);
     desk.expect(r#"errors.rate("api") < 25%"#).exits(0);
@@ -358,7 +357,7 @@ fn jobs_and_polls_together_dilute_no_error_rate() {
     }
 
     let desk = recorded(&spans);
-    desk.expect("requests.error_rate < 15%").exits(3).says("for the requests alone");
+    desk.expect("requests.error_rate < 15%").exits(3).says("which may be polls");
     desk.expect("requests.error_rate < 25%").exits(0);
 }
 
@@ -541,7 +540,8 @@ fn long_chains_and_circles_of_links_pass_nothing_unseen() {
 
     let desk = recorded(&spans);
     desk.expect(r#"trace_duration.max < "4s""#).exits(1);
-    desk.expect(r#"leads_to("import", "finish", within = "9s")"#).exits(3).says("more than 32 jobs in a row");
+    desk.expect(r#"leads_to("import", "finish", within = "9s")"#).exits(0);
+    desk.expect(r#"leads_to("import", "finish", within = "4s")"#).exits(1);
 
     spans[3].links = vec![(sender.trace, sender.id)];
     desk.record(&spans);

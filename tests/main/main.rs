@@ -72,6 +72,7 @@ mod released_reports;
 mod released_verdicts;
 mod replies;
 mod reports;
+mod request_forest;
 mod robustness;
 mod root_cause;
 mod round_trips;

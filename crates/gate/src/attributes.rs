@@ -43,6 +43,6 @@ pub(super) fn gather(
         "attribute.min" => Examples::worst(store, each.map(|(number, span)| (-number, span))),
         _ => Examples::worst(store, each.rev()),
     };
-    let count = Count { all: ascending.len(), found: unreadable, unseen, examples };
+    let count = Count { all: ascending.len(), found: unreadable, unseen, optional: 0, examples };
     Ok(Numbers { count, ascending, sum, limit: limit.number, ..Numbers::default() })
 }

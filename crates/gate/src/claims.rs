@@ -1,13 +1,15 @@
 //! The claims in expectations, such as `before("A", "B")`: what traces show about each, and its answer.
 
+use super::matches::{Matches, suffice};
 use super::precedence::{Preceded, TraceOrder};
 use super::subject::{Evaluation, Observed, arguments, name_of};
 use super::tally::Count;
 use crate::causal::before::Finished;
 use crate::conditions::syntax::{Node, NodeKind, SyntaxError};
-use crate::conditions::{Names, condition};
+use crate::conditions::{Condition, Name, Names, condition};
 use crate::outcome::Answer;
 use crate::store::StoredSpan;
+use causet_traces::calls::TreeOrigin;
 
 pub(super) const CLAIMS: [&str; 10] =
     ["unbroken", "service", "operation", "before", "requires", "none", "leads_to", "unique", "exclusive", "increasing"];
@@ -19,6 +21,8 @@ pub(super) struct Claim {
     cases: Count,
     /// Whether one breaks it whatever spans are missing.
     is_proven: bool,
+    /// The spans in strays that may mend such a case.
+    in_strays: usize,
     /// The cases that only timestamps decide.
     by_clock: usize,
     /// Those of them that are closer than the resolution of the clock.
@@ -52,6 +56,7 @@ impl Claim {
     pub(super) fn merge(&mut self, other: Self) {
         self.cases.merge(other.cases);
         self.is_proven |= other.is_proven;
+        self.in_strays += other.in_strays;
         self.by_clock += other.by_clock;
         self.within_resolution += other.within_resolution;
         self.unordered.merge(other.unordered);
@@ -59,7 +64,7 @@ impl Claim {
     }
 
     /// The answer, and whether it is certain although spans are missing or open.
-    pub(super) fn judged(&self, call: &Node, has_missing: bool) -> (Evaluation, bool) {
+    pub(super) fn judged(&self, call: &Node, has_missing: bool, counts_strays: bool) -> (Evaluation, bool) {
         let (Count { all, found, unseen, .. }, name) = (&self.cases, name_of(call));
         let [first, second] = [(0, "first"), (1, "second")].map(|(at, which)| match arguments(call).get(at) {
             Some(Node { kind: NodeKind::Text(name), .. }) => format!("`{name}`"),
@@ -79,7 +84,8 @@ impl Claim {
             (cases, close) => format!(" ({cases} by timestamps alone, {close} within the clock's resolution of 1 ms)"),
         };
         let holds = |detail: String| (Answer::Holds, detail, *unseen == 0);
-        let violated = |detail: String| (Answer::Violated, detail, self.is_proven);
+        let is_proven = self.is_proven && !(counts_strays && self.in_strays > 0);
+        let violated = |detail: String| (Answer::Violated, detail, is_proven);
         let (answer, detail, is_certain) = match (name, &self.fault, *all, *found) {
             ("unbroken", None, ..) => holds(format!("{all} of {all} traces are unbroken")),
             ("unbroken", Some(why), ..) => {
@@ -108,22 +114,32 @@ struct Traces<'a> {
 }
 
 impl Traces<'_> {
-    /// Each trace has exactly one root, no missing parents, and a span of each given service.
+    /// Each trace has exactly one root, no missing parents, and each request a span of each given service.
     fn unbroken(&self, arguments: &[Node]) -> Result<Claim, SyntaxError> {
         let wanted = arguments.iter().map(|argument| match &argument.kind {
-            NodeKind::Text(text) => Ok((self.names.service(text, argument.at)?, text)),
+            NodeKind::Text(text) => {
+                let service = Condition::Named(Name::Service(self.names.service(text, argument.at)?));
+                Ok((Matches::of(&service, self.subject), text))
+            }
             _ => Err((argument.at, "expected the name of a service, in quotes".to_owned())),
         });
         let wanted = wanted.collect::<Result<Vec<_>, _>>()?;
-        let (store, family) = (self.subject.store, self.subject.family);
-        let (mut broken, mut fault) = (Vec::new(), None);
+        let (store, family, forest) = (self.subject.store, self.subject.family, self.subject.forest());
+        let (mut broken, mut fault, mut unseen) = (Vec::new(), None, 0);
         let traces = store.spans_by_trace();
         for spans in traces.iter() {
             let span = |&at: &u32| store.span(at as usize);
             let tops = || spans.iter().map(span).filter(|span| family.parent(span.index()).is_none());
             let roots = tops().filter(|span| span.parent() == 0).count();
             let orphan = tops().find(|span| span.parent() != 0);
-            let absent = wanted.iter().find(|(sym, _)| spans.iter().map(span).all(|span| span.service() != *sym));
+            let request = tops().next().map(|top| forest.tree_of(top.index()));
+            let request = request.filter(|tree| {
+                forest.trees()[*tree].origin == TreeOrigin::Request
+                    && tops().any(|top| top.index() == forest.trees()[*tree].root as usize)
+            });
+            let mut lacking = wanted.iter().filter(|(spans, _)| request.is_some_and(|tree| !spans.is_met_for(tree, 1)));
+            unseen += lacking.clone().count();
+            let absent = lacking.find(|(spans, _)| request.is_some_and(|tree| spans.most_below(tree) == 0));
             let why = match (roots, orphan, absent) {
                 (_, Some(_), _) => "has spans whose parent is missing".to_owned(),
                 (0, None, _) => "has no root".to_owned(),
@@ -136,7 +152,7 @@ impl Traces<'_> {
         }
         // Missing spans are what it is about.
         Ok(Claim {
-            cases: Count::of(store, &broken, store.traces().len(), 0),
+            cases: Count::of(store, &broken, store.traces().len(), unseen),
             is_proven: true,
             fault,
             ..Claim::default()
@@ -151,48 +167,60 @@ impl Traces<'_> {
         Ok(Claim { cases, is_proven: true, ..Claim::default() })
     }
 
-    /// For each trace, the spans that meet a condition, and whether others may: missing ones, or those that lack the data.
-    fn by_trace(&self, node: &Node) -> Result<(Vec<Vec<usize>>, Vec<bool>), SyntaxError> {
-        let (store, condition) = (self.subject.store, condition(node, self.names)?);
-        let (mut traces, mut may_have_more) =
-            (vec![Vec::new(); store.traces().len()], vec![false; store.traces().len()]);
-        self.subject.missing.unwrap_or_default().iter().for_each(|trace| may_have_more[*trace] = true);
-        for span in store.iter() {
-            match condition.answer(store, span) {
-                Some(true) => traces[span.trace()].push(span.index()),
-                Some(false) => {}
-                None => may_have_more[span.trace()] |= self.subject.missing.is_some(),
+    fn matches(&self, node: &Node) -> Result<Matches<'_>, SyntaxError> {
+        Ok(Matches::of(&condition(node, self.names)?, self.subject))
+    }
+
+    /// Each request with a span A has a span B.
+    fn requires(&self, first: &Node, second: &Node) -> Result<Claim, SyntaxError> {
+        let (having, needed) = (self.matches(first)?, self.matches(second)?);
+        let mut claim = Claim { in_strays: needed.in_strays, ..Claim::default() };
+        let (mut lonely, mut all, mut unseen) = (Vec::new(), 0, 0);
+
+        for tree in 0..self.subject.forest().trees().len() {
+            let spans = having.own(tree);
+            all += usize::from(!spans.is_empty());
+            if needed.is_met_for(tree, spans.len()) {
+                continue;
+            }
+
+            unseen += usize::from(having.has_unseen(tree));
+            if let Some(span) = spans.first() {
+                lonely.push(*span as usize);
+                claim.is_proven |= needed.own(tree).is_empty() && !needed.may_have_others(tree);
             }
         }
-        Ok((traces, may_have_more))
+        claim.cases = Count::of(self.subject.store, &lonely, all, unseen);
+        Ok(claim)
     }
 
-    /// Each trace with a span A has a span B.
-    fn requires(&self, first: &Node, second: &Node) -> Result<Claim, SyntaxError> {
-        let ((having, may_have), (needed, may_be_met)) = (self.by_trace(first)?, self.by_trace(second)?);
-        let store = self.subject.store;
-        let lacking = || (0..having.len()).filter(|trace| needed[*trace].is_empty());
-        let lonely: Vec<usize> = lacking().filter_map(|trace| having[trace].first().copied()).collect();
-        let with = having.iter().filter(|spans| !spans.is_empty()).count();
-        let cases = Count::of(store, &lonely, with, lacking().filter(|trace| may_have[*trace]).count());
-        let is_proven = lonely.iter().any(|span| !may_be_met[store.span(*span).trace()]);
-        Ok(Claim { cases, is_proven, ..Claim::default() })
-    }
-
-    /// For each span B there is a span A that happens before it: A is an ancestor of B, or ended before B started.
+    /// For each span B, its request has a span A that happens before it: A is an ancestor of B, or ended before B started.
     fn before(&self, first: &Node, second: &Node) -> Result<Claim, SyntaxError> {
-        let ((firsts, more_firsts), (seconds, more_seconds)) = (self.by_trace(first)?, self.by_trace(second)?);
-        let store = self.subject.store;
-        let order = TraceOrder::new(store, self.subject.graph);
+        let (firsts, seconds) = (self.matches(first)?, self.matches(second)?);
+        let (store, forest) = (self.subject.store, self.subject.forest());
+        let order = TraceOrder::new(self.subject, &firsts);
 
-        let mut claim = Claim::default();
-        let (mut late, mut unordered) = (Vec::new(), Vec::new());
-        for (firsts, seconds) in firsts.iter().zip(&seconds).filter(|(_, seconds)| !seconds.is_empty()) {
-            for (&second, preceded) in seconds.iter().zip(order.preceded(firsts, seconds)) {
+        let mut claim = Claim { in_strays: firsts.in_strays, ..Claim::default() };
+        let (mut late, mut unordered, mut all, mut unseen) = (Vec::new(), Vec::new(), 0, 0);
+        for tree in 0..forest.trees().len() {
+            let spans = seconds.own(tree);
+            all += spans.len();
+            unseen += usize::from(seconds.has_unseen(tree));
+            if spans.is_empty() {
+                continue;
+            }
+
+            let is_short = !suffice(forest, tree, firsts.own(tree).len(), spans.len());
+            for (&span, preceded) in spans.iter().zip(order.preceded(tree, spans)) {
                 match preceded {
+                    Preceded::ByRequest => {}
+                    Preceded::ByClocks(Finished::No) => {
+                        late.push(span as usize);
+                        claim.is_proven |= !firsts.may_have_others(tree);
+                    }
+                    _ if is_short => unseen += 1,
                     Preceded::Causally => {}
-                    Preceded::ByClocks(Finished::No) => late.push(second),
-                    Preceded::ByClocks(Finished::Unknown) => unordered.push(second),
+                    Preceded::ByClocks(Finished::Unknown) => unordered.push(span as usize),
                     Preceded::ByClocks(finished) => {
                         claim.by_clock += 1;
                         claim.within_resolution += usize::from(finished == Finished::WithinResolution);
@@ -201,10 +229,8 @@ impl Traces<'_> {
             }
         }
 
-        let all = seconds.iter().map(Vec::len).sum();
-        claim.cases = Count::of(store, &late, all, usize::from(more_seconds.contains(&true)));
+        claim.cases = Count::of(store, &late, all, unseen);
         claim.unordered = Count::of(store, &unordered, all, 0);
-        claim.is_proven = late.iter().any(|span| !more_firsts[store.span(*span).trace()]);
         Ok(claim)
     }
 }

@@ -49,9 +49,9 @@ impl IncompleteTraces {
     }
 }
 
-/// The trace of each span that is missing although a child of it is there.
-pub fn missing_parents(store: &SpanStore, family: &Family) -> Vec<usize> {
+/// The number of spans that are missing although a child is there.
+pub fn missing_parents(store: &SpanStore, family: &Family) -> usize {
     let mut missing = sorted(family.orphans(store).map(|span| (span.trace(), span.parent())));
     missing.dedup();
-    missing.into_iter().map(|(trace, _)| trace).collect()
+    missing.len()
 }

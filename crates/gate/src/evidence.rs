@@ -3,13 +3,16 @@
 
 use super::claims::{self, Claim};
 use super::keyed::{KeyedRule, Sightings};
-use super::measure::{self, Seen, limit_of};
+use super::measure::{self, limit_of};
+use super::requests::serving_trees;
+use super::seen::Seen;
 use super::subject::{Observed, arguments};
 use super::tally::Count;
 use crate::calls::Sampling;
 use crate::calls::undecided::Undecided;
 use crate::conditions::syntax::{Node, NodeKind, SyntaxError};
 use crate::conditions::{Names, concerns_outcome, concerns_relatives, condition};
+use crate::store::SpanKind;
 use std::collections::BTreeMap;
 
 #[derive(Default)]
@@ -29,6 +32,31 @@ pub(super) struct Facts {
     /// Whether a trace serves a call or a message. Then the others may be background work.
     pub has_requests: bool,
     pub max_weight: f64,
+    pub has_messages: bool,
+    has_links: bool,
+    has_strays: bool,
+    has_batches: bool,
+    has_unrecorded_senders: bool,
+}
+
+impl Facts {
+    /// Whether strays may belong to other requests. Without links, a missing span can't have been the job of another trace.
+    pub(super) fn counts_strays(&self) -> bool {
+        self.has_strays && self.has_links
+    }
+
+    /// Why the request of some job is not known, if so.
+    pub(super) fn doubt_about_jobs(&self) -> Option<&'static str> {
+        if self.counts_strays() {
+            Some("a job has lost the link to its message, and may belong to any request")
+        } else if self.has_batches {
+            Some("a batch does not show which of its steps is for which message")
+        } else if self.has_unrecorded_senders {
+            Some("the request that sent a job is not in the input")
+        } else {
+            None
+        }
+    }
 }
 
 /// About one metric or claim.
@@ -53,13 +81,18 @@ pub(super) enum Shown {
 impl Evidence {
     pub(super) fn of(expression: &Node, subject: &Observed<'_>) -> Result<Self, SyntaxError> {
         let store = subject.store;
-        let sampling = Sampling::new(store);
+        let (sampling, trees) = (Sampling::new(store), subject.forest().trees());
         let facts = Facts {
             spans: store.len(),
             has_open_spans: store.iter().any(|span| !span.is_timed()),
             has_undecided: !store.undecided_spans().is_clear(),
-            has_requests: subject.family.serving_traces(store).contains(&true),
+            has_requests: serving_trees(subject).contains(&true),
             max_weight: sampling.max_weight(),
+            has_messages: store.classes().select(store, |span| span.kind() == SpanKind::Producer).next().is_some(),
+            has_links: subject.family.continuations(store).is_some(),
+            has_strays: subject.counts_gaps() && trees.iter().any(|tree| tree.is_stray),
+            has_batches: trees.iter().any(|tree| tree.is_batch()),
+            has_unrecorded_senders: trees.iter().any(|tree| tree.has_unrecorded_sender),
         };
         let mut evidence = Self { facts, leaves: BTreeMap::new() };
         evidence.gather(expression, subject, &Names::new(store, subject.routes))?;
@@ -81,7 +114,7 @@ impl Evidence {
             && !matches!(leaf.shown, Shown::Keyed(_))
             && (arguments(call).iter().any(concerns_relatives) || concerns_outcome(call))
         {
-            leaf.strict = Some(Box::new(Leaf::of(node, call, &Observed { missing: Some(&[]), ..*subject }, names)?));
+            leaf.strict = Some(Box::new(Leaf::of(node, call, &Observed { missing: Some(0), ..*subject }, names)?));
         }
         self.leaves.insert(call.at, leaf);
         Ok(())
@@ -95,6 +128,11 @@ impl Evidence {
         ours.has_open_spans |= theirs.has_open_spans;
         ours.has_undecided |= theirs.has_undecided;
         ours.has_requests |= theirs.has_requests;
+        ours.has_messages |= theirs.has_messages;
+        ours.has_links |= theirs.has_links;
+        ours.has_strays |= theirs.has_strays;
+        ours.has_batches |= theirs.has_batches;
+        ours.has_unrecorded_senders |= theirs.has_unrecorded_senders;
         ours.max_weight = ours.max_weight.max(theirs.max_weight);
         for (at, leaf) in other.leaves {
             match self.leaves.get_mut(&at) {
@@ -112,7 +150,7 @@ impl Leaf {
         let shown = match limit_of(node)? {
             Some(limit) => Shown::Metric(measure::gather(call, &limit, (subject, names), &mut unsure)?),
             None => match KeyedRule::parse(call)? {
-                Some(rule) => Shown::Keyed(Box::new(Sightings::gather(&rule, subject.family, names)?)),
+                Some(rule) => Shown::Keyed(Box::new(Sightings::gather(&rule, subject, names)?)),
                 None => Shown::Claim(claims::gather(call, subject, names)?),
             },
         };
@@ -131,7 +169,7 @@ impl Leaf {
         let unrelated: Vec<usize> = (0..store.len()).filter(has_no_answer).collect();
         Ok(Self {
             shown,
-            missing: subject.missing.map(<[usize]>::len),
+            missing: subject.missing,
             unsure: (Undecided::among(store, unsure.iter().copied()), Count::of(store, &unsure, 0, 0)),
             unrelated: Count::of(store, &unrelated, 0, 0),
             strict: None,

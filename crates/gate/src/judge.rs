@@ -4,7 +4,7 @@
 //! is undecided.
 
 use super::claims::CLAIMS;
-use super::evidence::{Evidence, Leaf, Shown};
+use super::evidence::{Evidence, Facts, Leaf, Shown};
 use super::keyed::{self, KeyedRule, Recording};
 use super::limit::{Limit, Unit};
 use super::measure::{self, limit_of, unknown};
@@ -47,15 +47,19 @@ impl Expression {
     #[doc(hidden)]
     pub fn follows_messages(&self) -> bool {
         any_leaf(&self.0, |leaf| {
+            let is_of_requests = KeyedRule::parse(leaf).is_ok_and(|rule| rule.is_none_or(|rule| rule.is_by_request()));
             is_trace_duration(leaf)
-                || KeyedRule::parse(leaf).is_ok_and(|rule| rule.is_some_and(|rule| rule.follows_messages()))
+                || name_of(leaf).starts_with("per_trace.")
+                || is_of_requests && matches!(name_of(leaf), "before" | "requires" | "leads_to")
         })
     }
 
-    /// Whether its evidence depends on [`Observed::clocks`].
+    /// Whether its evidence depends on [`Observed::times`].
     #[doc(hidden)]
     pub fn needs_clocks(&self) -> bool {
-        any_leaf(&self.0, is_trace_duration)
+        any_leaf(&self.0, |leaf| {
+            is_trace_duration(leaf) || name_of(leaf) == "before" && matches!(KeyedRule::parse(leaf), Ok(None))
+        })
     }
 
     /// Whether the findings of a rule can change its verdict.
@@ -210,10 +214,13 @@ impl Judge<'_> {
                 let measured = metrics::measured((&limit.metric, call), seen, (facts, lacks_spans), self.results)?;
                 let is_too_low = limit.metric.ends_with(".count")
                     && measured.value.is_some_and(|count| limit.may_change_above(count));
-                Ok(self.unless_partial(threshold(measured, &limit, pass, (call, leaf)), is_too_low, pass))
+                Ok(self.unless_partial(threshold(measured, &limit, pass, (call, leaf, facts)), is_too_low, pass))
             }
             (Shown::Claim(claim), _) => {
-                let judged = unless_uncertain(claim.judged(call, has_missing), pass, (call, leaf));
+                let (judged, is_certain) = claim.judged(call, has_missing, facts.counts_strays());
+                // One missing span may be all that a request lacks, so a failure must be certain too.
+                let doubted = if matches!(name_of(call), "before" | "requires") { judged.answer } else { pass };
+                let judged = unless_uncertain((judged, is_certain), doubted, (call, leaf), facts.doubt_about_jobs());
                 let is_absent = matches!(name_of(call), "service" | "operation") && judged.answer == Answer::Violated;
                 Ok(self.unless_partial(judged, is_absent, pass))
             }
@@ -222,6 +229,8 @@ impl Judge<'_> {
                 let recording = Recording {
                     lack: self.results.completeness.lack(),
                     missing: leaf.missing,
+                    counts_strays: facts.counts_strays(),
+                    doubt_about_jobs: facts.doubt_about_jobs(),
                     stand_in: self.results.stand_in,
                     is_private: self.results.is_private,
                 };
@@ -234,11 +243,12 @@ impl Judge<'_> {
 
 /// What would pass, but could be otherwise with the spans that are missing or open, is unknown. If one of the arguments is
 /// a condition on relatives, so is every other answer that could be otherwise; also if the metric or an argument depends on
-/// spans whose outcome is undecided.
+/// spans whose outcome is undecided. `doubt` is the reason if no span is missing.
 fn unless_uncertain(
     (judged, is_certain): (Evaluation, bool),
     pass: Answer,
     (call, leaf): (&Node, &Leaf),
+    doubt: Option<&str>,
 ) -> Evaluation {
     if (!is_certain || judged.answer == Answer::Empty)
         && let Some(reason) = leaf.unsure.0.describe()
@@ -256,7 +266,7 @@ fn unless_uncertain(
             format!("can't tell for {spans}, because spans of the same trace are missing or incomplete")
         }
         _ if !is_unknown => return judged,
-        (_, 0) => "spans that have not ended or lack attributes could change this".to_owned(),
+        (_, 0) => doubt.unwrap_or("spans that have not ended or lack attributes could change this").to_owned(),
         (_, 1) => "1 span is missing, which could change this".to_owned(),
         (_, number) => format!("{number} spans are missing, which could change this"),
     };
@@ -267,10 +277,17 @@ fn unless_uncertain(
     }
 }
 
-fn threshold(measured: Measured, limit: &Limit, pass: Answer, about: (&Node, &Leaf)) -> Evaluation {
-    let Measured { value, range: (low, high), exemplars, of, if_mistaken, without_jobs } = measured;
+fn threshold(
+    measured: Measured,
+    limit: &Limit,
+    pass: Answer,
+    (call, leaf, facts): (&Node, &Leaf, &Facts),
+) -> Evaluation {
+    let Measured { value, range: (low, high), exemplars, of, if_mistaken, recorded_range } = measured;
     let Limit { metric: ref name, unit, operator, number } = *limit;
-    let Some(value) = value else { return unless_uncertain((empty(format!("{name}: {of}")), true), pass, about) };
+    let Some(value) = value else {
+        return unless_uncertain((empty(format!("{name}: {of}")), true), pass, (call, leaf), None);
+    };
     let over = if of.is_empty() { of } else { format!(" over {of}") };
     let detail = format!("{name} is {}{over}, expected {}", unit.show(value), limit.show());
     let judged = match operator.holds(value, number) {
@@ -281,21 +298,33 @@ fn threshold(measured: Measured, limit: &Limit, pass: Answer, about: (&Node, &Le
         Operator::Equal | Operator::NotEqual => low == high || number < low || number > high,
         _ => operator.holds(low, number) == operator.holds(high, number),
     };
-    // One missing span may be all that a trace lacks, so a failure must be certain too.
-    let doubted = if name.starts_with("per_trace.") { judged.answer } else { pass };
-    let judged = unless_uncertain((judged, is_certain((low, high))), doubted, about);
 
+    // A failure stands although spans are missing, but not if the recorded ones allow a pass.
+    let open_range = recorded_range.filter(|range| !is_certain(*range));
+    let doubted = if open_range.is_some() { judged.answer } else { pass };
+    let doubt = open_range.and_then(|(low, high)| {
+        let cause = facts.doubt_about_jobs();
+        if !name.starts_with("trace_duration.") {
+            return cause.map(str::to_owned);
+        }
+        let high = if high >= u64::MAX as f64 { "any time".to_owned() } else { unit.show(high) };
+        let cause = cause.map_or_else(String::new, |cause| format!(", or {cause}"));
+        Some(format!(
+            "it may be from {} to {high}, because clocks differ by an offset that is not known exactly{cause}",
+            unit.show(low)
+        ))
+    });
+    let judged = unless_uncertain((judged, is_certain((low, high))), doubted, (call, leaf), doubt.as_deref());
+
+    let Some(other) = if_mistaken.filter(|other| judged.answer == pass && !is_certain((low, other.max(high)))) else {
+        return judged;
+    };
     let polls = match unit {
         Unit::Nanos => "with the polls that did more than wait, which may be jobs",
         _ => "without the traces that serve no call or message, which may be polls",
     };
-    let jobs = "for the requests alone, without the jobs that they link to";
-    let mut doubts = if_mistaken.zip(Some(polls)).into_iter().chain(without_jobs.zip(Some(jobs)));
-    let doubt = doubts.find(|(other, _)| judged.answer == pass && !is_certain((low, other.max(high))));
-    let Some((other, doubt)) = doubt else { return judged };
-
     let advice = "select the requests, as by the condition kind == \"server\"";
-    let detail = format!("{}; {} {doubt}; {advice}", judged.detail, unit.show(other));
+    let detail = format!("{}; {} {polls}; {advice}", judged.detail, unit.show(other));
     Evaluation { answer: Answer::Unknown, detail, ..judged }
 }
 

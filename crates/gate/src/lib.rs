@@ -15,19 +15,23 @@ mod claims;
 pub mod complete;
 pub mod config;
 mod evidence;
-mod job_traces;
 pub mod judge;
 mod keyed;
+mod latency;
 mod limit;
+mod matches;
 mod measure;
 mod metrics;
 mod per_trace;
 mod precedence;
 mod requests;
 pub mod rules;
+mod seen;
+mod service_calls;
 mod subject;
 pub mod suppress;
 mod tally;
+mod times;
 mod trace_duration;
 
 pub use causet_traces::conditions::syntax;
@@ -36,6 +40,8 @@ pub use evidence::Evidence;
 pub use judge::{Expression, contradictions, parse};
 #[doc(hidden)]
 pub use metrics::Results;
+#[doc(hidden)]
+pub use times::{RecordedTimes, TimeEvidence};
 // For a test, which would otherwise need a binary of its own.
 #[doc(hidden)]
 pub use {measure::statistic, tally::coarsened};

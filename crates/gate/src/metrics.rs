@@ -3,7 +3,8 @@
 //! Spans that are missing or have not ended could change a metric: its range has every value that it could then have.
 
 use super::evidence::Facts;
-use super::measure::{Seen, statistic};
+use super::measure::statistic;
+use super::seen::Seen;
 use super::subject::arguments;
 use super::tally::{Count, EXEMPLARS, Numbers, Rate};
 use crate::conditions::syntax::{Node, NodeKind, SyntaxError};
@@ -11,6 +12,7 @@ use crate::outcome::{Finding, Severity, SpanRef};
 use crate::registry::suggest;
 use crate::units::counted;
 use causet_checkers::order::Sort;
+use std::cmp::Ordering;
 
 #[derive(Default)]
 pub(super) struct Measured {
@@ -24,8 +26,8 @@ pub(super) struct Measured {
     pub of: String,
     /// The highest value if polls were taken for requests, or requests for polls.
     pub if_mistaken: Option<f64>,
-    /// The highest value without the traces that only continue another one, if there are any.
-    pub without_jobs: Option<f64>,
+    /// The lowest and the highest value of the recorded spans alone, if they allow several.
+    pub recorded_range: Option<(f64, f64)>,
 }
 
 /// What is known beside the spans.
@@ -62,21 +64,37 @@ pub(super) fn measured(
             let number = results.violations.ok_or_else(none)? as f64;
             Measured { value: Some(number), range: (number, number), ..Measured::default() }
         }
-        Seen::PerTrace(counts) => Measured {
-            value: (counts.traces > 0).then_some(counts.certain as f64),
-            range: (counts.certain as f64, counts.possible as f64),
-            exemplars: counts.examples.spans(),
-            of: counted(counts.traces as u64, "trace"),
-            ..Measured::default()
-        },
-        Seen::Count(count) => share_or_count(name, count),
-        Seen::Rate(rates) if name == "errors.rate" => {
-            rate(&rates[0], "call", facts, is_of_all).unwrap_or_else(|| no_data(counted(0, "call")))
+        Seen::FirstOf(all) => {
+            let first = all.iter().find(|seen| seen.has_data()).unwrap_or(&all[0]);
+            measured((name, call), first, (facts, lacks_spans), results)?
         }
-        Seen::Rate(rates) => {
-            // A selection of nothing but polls is meant for them.
-            let chosen = &rates[usize::from(!rates[0].has_any && !is_of_all)];
-            rate(chosen, "request", facts, is_of_all).unwrap_or_else(|| no_data("no root span matches".to_owned()))
+        Seen::PerTrace(counts) => {
+            let in_strays = if facts.counts_strays() { counts.in_strays } else { 0 };
+            let range = (counts.certain as f64, counts.possible.saturating_add(in_strays) as f64);
+            Measured {
+                value: (counts.traces > 0).then_some(counts.certain as f64),
+                range,
+                // One missing span may be all that a request lacks, so a failure must be certain too.
+                recorded_range: Some(range),
+                exemplars: counts.examples.spans(),
+                of: counted(counts.traces as u64, "trace"),
+                if_mistaken: None,
+            }
+        }
+        Seen::Count(count) => share_or_count(name, count),
+        Seen::Rate(calls) if name == "errors.rate" => {
+            rate(calls, "call", facts, is_of_all).unwrap_or_else(|| no_data(counted(0, "call")))
+        }
+        // Default rules have this one, so it must pass for a system without queues.
+        Seen::Rate(jobs) if name == "jobs.error_rate" && is_of_all && !jobs.has_any => {
+            let highest = if jobs.count.unseen > 0 && facts.has_messages { 1.0 } else { 0.0 };
+            Measured { value: Some(0.0), range: (0.0, highest), of: counted(0, "job"), ..Measured::default() }
+        }
+        Seen::Rate(jobs) if name == "jobs.error_rate" => {
+            rate(jobs, "job", facts, false).unwrap_or_else(|| no_data("no job matches".to_owned()))
+        }
+        Seen::Rate(requests) => {
+            rate(requests, "request", facts, is_of_all).unwrap_or_else(|| no_data("no root span matches".to_owned()))
         }
         Seen::Numbers(numbers) => match arguments(call).first().map(|first| &first.kind) {
             Some(NodeKind::Text(key)) if name.starts_with("attribute.") => attribute(name, key, numbers, facts),
@@ -85,7 +103,7 @@ pub(super) fn measured(
     })
 }
 
-fn share_or_count(name: &str, &Count { all, found, unseen, ref examples }: &Count) -> Measured {
+fn share_or_count(name: &str, &Count { all, found, unseen, optional, ref examples }: &Count) -> Measured {
     let number = found as f64;
     let (value, range) = match (name.ends_with(".rate"), all) {
         (true, 0) => (None, (0.0, 1.0)),
@@ -93,10 +111,12 @@ fn share_or_count(name: &str, &Count { all, found, unseen, ref examples }: &Coun
             let most = (all + unseen) as f64;
             (Some(number / all as f64), (number / most, (number + unseen as f64) / most))
         }
-        (false, _) => (Some(number), (number, number + unseen as f64)),
+        (false, _) => (Some(number), (number, number + (unseen + optional) as f64)),
     };
     let what = if matches!(name, "calls.count" | "errors.count") { "call" } else { "span" };
-    Measured { value, range, exemplars: examples.spans(), of: counted(all as u64, what), ..Measured::default() }
+    let recorded_range = (optional > 0).then_some((number, number + optional as f64));
+    let of = counted(all as u64, what);
+    Measured { value, range, recorded_range, exemplars: examples.spans(), of, if_mistaken: None }
 }
 
 /// `None` without any call.
@@ -107,9 +127,8 @@ fn rate(rate: &Rate, what: &str, facts: &Facts, is_of_all: bool) -> Option<Measu
     let highest = |known: f64| (rate.failed + may_fail) / (known + may_fail);
     let in_background = if facts.has_requests { rate.unserved } else { 0.0 };
 
-    let jobs = rate.failed_jobs + rate.succeeded_jobs;
-    let requests = known + may_fail - jobs - if is_of_all { in_background } else { 0.0 };
-    let without_jobs = (jobs > 0.0 && requests > 0.0).then(|| (rate.failed - rate.failed_jobs + may_fail) / requests);
+    let recorded_lowest = rate.failed / (known + rate.may_succeed);
+    let recorded_highest = (rate.failed + rate.may_fail) / (known + rate.may_fail);
 
     (rate.count.all > 0).then(|| Measured {
         value: Some(rate.failed / rate.all),
@@ -117,21 +136,19 @@ fn rate(rate: &Rate, what: &str, facts: &Facts, is_of_all: bool) -> Option<Measu
         exemplars: rate.count.examples.spans(),
         of: counted(rate.count.all as u64, what),
         if_mistaken: is_of_all.then(|| highest(known - in_background)),
-        without_jobs,
+        recorded_range: (rate.may_fail + rate.may_succeed > 0.0).then_some((recorded_lowest, recorded_highest)),
     })
 }
 
-/// The statistic if all unseen spans had the lowest number, and the highest.
-fn range(name: &str, all: &[(f64, f64)], unseen: usize, [lowest, highest]: [f64; 2], facts: &Facts) -> (f64, f64) {
+/// All unseen spans with the lowest number, and with the highest.
+fn unseen_numbers(unseen: usize, extremes: [f64; 2], facts: &Facts) -> [Vec<(f64, f64)>; 2] {
     let weight = (unseen > 0).then_some(unseen as f64 * facts.max_weight);
-    let [low, high] = [lowest, highest].map(|number| Vec::from_iter(weight.map(|weight| (number, weight))));
-    (statistic(name, &[&low[..], all].concat()), statistic(name, &[all, &high[..]].concat()))
+    extremes.map(|number| Vec::from_iter(weight.map(|weight| (number, weight))))
 }
 
 fn latency(name: &str, numbers: &Numbers, facts: &Facts, is_of_all: bool) -> Measured {
     let what = if is_of_all || name.starts_with("trace_duration.") { "trace" } else { "call" };
-    let mut durations = [&numbers.ascending[..], &numbers.jobs].concat();
-    durations.order_by(|a, b| a.0.total_cmp(&b.0));
+    let durations = &numbers.ascending;
     if durations.is_empty() {
         return no_data(format!("no {what} has a known duration"));
     }
@@ -141,31 +158,36 @@ fn latency(name: &str, numbers: &Numbers, facts: &Facts, is_of_all: bool) -> Mea
     exemplars.dedup();
     exemplars.truncate(EXEMPLARS);
 
-    let possible =
-        |durations: &[(f64, f64)]| range(name, durations, numbers.count.unseen, [0.0, u64::MAX as f64], facts);
-    let with_polls = |durations: &[(f64, f64)]| highest_with(name, durations, numbers.polls.clone());
-    let requests = &numbers.ascending;
-    let has_both = !requests.is_empty() && !numbers.jobs.is_empty();
+    let [least, most] = [&numbers.least, &numbers.most].map(|ends| if ends.is_empty() { durations } else { ends });
+    let with_optional = |least: &[(f64, f64)], most: &[(f64, f64)]| {
+        let lowest = extreme_with(name, least, numbers.optional.clone(), Ordering::Less);
+        (lowest, extreme_with(name, most, numbers.optional.clone(), Ordering::Greater))
+    };
+    let [shortest, longest] = unseen_numbers(numbers.count.unseen, [0.0, u64::MAX as f64], facts);
     Measured {
-        value: Some(statistic(name, &durations)),
-        range: possible(&durations),
+        value: Some(statistic(name, durations)),
+        range: with_optional(&[&shortest[..], least].concat(), &[most, &longest[..]].concat()),
+        recorded_range: Some(with_optional(least, most)),
         exemplars,
         of: counted(numbers.count.all as u64, what),
-        if_mistaken: is_of_all.then(|| with_polls(&durations)),
-        without_jobs: has_both.then(|| with_polls(requests).max(possible(requests).1)),
+        if_mistaken: is_of_all.then(|| extreme_with(name, most, numbers.polls.clone(), Ordering::Greater)),
     }
 }
 
-/// The highest statistic of sorted numbers together with any of some others. Only those above it can raise it.
-fn highest_with(name: &str, ascending: &[(f64, f64)], mut others: Vec<(f64, f64)>) -> f64 {
-    let mut highest = statistic(name, ascending);
+/// The highest or the lowest statistic of sorted numbers together with any of some others. Only those beyond it can move it.
+fn extreme_with(name: &str, ascending: &[(f64, f64)], mut others: Vec<(f64, f64)>, direction: Ordering) -> f64 {
+    let mut extreme = statistic(name, ascending);
     loop {
-        others.retain(|(number, _)| *number > highest);
+        others.retain(|(number, _)| number.total_cmp(&extreme) == direction);
+        if others.is_empty() {
+            return extreme;
+        }
+
         let mut all = [ascending, &others].concat();
         all.order_by_number(|(number, _)| *number as u64);
         match statistic(name, &all) {
-            raised if raised > highest => highest = raised,
-            _ => return highest,
+            moved if moved.total_cmp(&extreme) == direction => extreme = moved,
+            _ => return extreme,
         }
     }
 }
@@ -176,7 +198,11 @@ fn attribute(name: &str, key: &str, numbers: &Numbers, facts: &Facts) -> Measure
     let (value, range) = match name {
         _ if all == 0 => return no_data(format!("no selected span has a number in `{key}`")),
         "attribute.sum" => (numbers.sum, if unseen == 0 { (numbers.sum, numbers.sum) } else { any.into() }),
-        _ => (statistic(name, &numbers.ascending), range(name, &numbers.ascending, unseen, any, facts)),
+        _ => {
+            let (known, [low, high]) = (&numbers.ascending[..], unseen_numbers(unseen, any, facts));
+            let range = (statistic(name, &[&low[..], known].concat()), statistic(name, &[known, &high[..]].concat()));
+            (statistic(name, known), range)
+        }
     };
     let mut of = counted(all as u64, "span");
     if unreadable > 0 {

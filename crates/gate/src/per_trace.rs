@@ -1,43 +1,63 @@
-//! `per_trace.max` and `per_trace.min`: how many spans of one trace meet a condition.
+//! `per_trace.max` and `per_trace.min`: how many spans of one request, with its jobs, meet a condition.
 
+use super::matches::Matches;
 use super::subject::Observed;
 use super::tally::Examples;
-use crate::conditions::Condition;
+use causet_traces::calls::TreeOrigin;
 
-/// The extreme count among some traces.
+/// The extreme count among some requests.
 pub(super) struct PerTrace {
     is_max: bool,
     pub traces: usize,
     pub certain: usize,
-    /// With the spans that are missing, or lack the data for the condition.
+    /// With the steps of batches, and the spans that are missing or lack the data for the condition.
     pub possible: usize,
+    /// The further spans that any request may have.
+    pub in_strays: usize,
     pub examples: Examples,
 }
 
 impl PerTrace {
-    /// O(spans).
-    pub(super) fn gather(is_max: bool, condition: &Condition, subject: &Observed<'_>) -> Self {
-        let store = subject.store;
-        let mut certain = vec![0usize; store.traces().len()];
-        let mut unseen = certain.clone();
-        subject.missing.unwrap_or_default().iter().for_each(|trace| unseen[*trace] += 1);
-        for span in store.iter() {
-            match condition.answer(store, span) {
-                Some(is_met) => certain[span.trace()] += usize::from(is_met),
-                None => unseen[span.trace()] += usize::from(subject.missing.is_some()),
-            }
-        }
+    /// The largest count in any tree, since each is at least a part of a request.
+    pub(super) fn max(matches: &Matches<'_>, subject: &Observed<'_>) -> Self {
+        let forest = subject.forest();
+        let mut found = Self::among(true, &Vec::from_iter(0..forest.trees().len()), matches, subject);
+        found.traces = (0..forest.trees().len()).filter(|tree| forest.sources(*tree).len() == 0).count();
+        found
+    }
+
+    /// The smallest count among the requests, and among the trees that stand for them if there is none.
+    pub(super) fn min(matches: &Matches<'_>, subject: &Observed<'_>) -> [Self; 2] {
+        let forest = subject.forest();
+        let tops = (0..forest.trees().len()).filter(|tree| forest.sources(*tree).len() == 0);
+        let (requests, others): (Vec<usize>, Vec<usize>) =
+            tops.partition(|tree| forest.trees()[*tree].origin == TreeOrigin::Request);
+        [requests, others].map(|trees| Self::among(false, &trees, matches, subject))
+    }
+
+    fn among(is_max: bool, trees: &[usize], matches: &Matches<'_>, subject: &Observed<'_>) -> Self {
+        let all = subject.forest().trees();
+        // Some message of a batch has at least its share.
+        let certain = |tree: usize| matches.least_with_jobs(tree).div_ceil(all[tree].messages.max(1) as usize);
 
         let neutral = if is_max { 0 } else { usize::MAX };
-        let mut found =
-            Self { is_max, traces: certain.len(), certain: neutral, possible: neutral, examples: Examples::default() };
-        for (count, unseen) in certain.iter().zip(unseen) {
-            found.include(*count, count + unseen);
+        let mut found = Self {
+            is_max,
+            traces: trees.len(),
+            certain: neutral,
+            possible: neutral,
+            in_strays: matches.in_strays,
+            examples: Examples::default(),
+        };
+        for &tree in trees {
+            // A stray may be a job, and so no request with too few spans.
+            let is_job = !is_max && subject.counts_gaps() && all[tree].is_stray;
+            found.include(certain(tree), if is_job { usize::MAX } else { matches.most_with_jobs(tree) });
         }
 
         let badness = if is_max { found.certain as f64 } else { -(found.certain as f64) };
-        let extremes = subject.family.roots().iter().zip(certain).filter(|(_, count)| *count == found.certain);
-        found.examples = Examples::worst(store, extremes.filter_map(|(root, _)| Some((badness, (*root)? as usize))));
+        let extremes = trees.iter().filter(|tree| certain(**tree) == found.certain);
+        found.examples = Examples::worst(subject.store, extremes.map(|tree| (badness, all[*tree].root as usize)));
         found
     }
 
@@ -50,9 +70,10 @@ impl PerTrace {
     pub(super) fn merge(&mut self, other: Self) {
         let before = self.certain;
         self.traces += other.traces;
+        self.in_strays += other.in_strays;
         self.include(other.certain, other.possible);
 
-        // Only traces with the extreme count are examples.
+        // Only requests with the extreme count are examples.
         if self.certain != before {
             self.examples = other.examples;
         } else if self.certain == other.certain {

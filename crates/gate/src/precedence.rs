@@ -1,49 +1,91 @@
-//! Whether the spans of one trace are preceded by others: by the causal order, or else by their clocks.
+//! Whether spans are preceded by others of their request: by the causal order, or else by their clocks.
 
+use super::matches::Matches;
+use super::subject::Observed;
+use crate::causal::EventId;
 use crate::causal::before::{ClockOrder, Finished, SpanMoments, SpanTimes};
-use crate::causal::{CausalGraph, EventId};
-use crate::store::SpanStore;
 use causet_traces::store::ClockId;
-use foldhash::HashSet;
+use foldhash::HashMap;
 use std::collections::BTreeMap;
 
 pub(super) enum Preceded {
+    /// By an ancestor, or by a span of each request that its tree works for.
+    ByRequest,
     Causally,
     ByClocks(Finished),
 }
 
 pub(super) struct TraceOrder<'a> {
-    store: &'a SpanStore,
-    graph: &'a CausalGraph,
+    subject: &'a Observed<'a>,
+    /// The spans that are to come first.
+    firsts: &'a Matches<'a>,
     times: SpanTimes<'a>,
-    clocks: ClockOrder,
+    /// By span: whether it is preceded [by its request](Preceded::ByRequest).
+    inherits: Vec<bool>,
 }
 
 impl<'a> TraceOrder<'a> {
-    pub(super) fn new(store: &'a SpanStore, graph: &'a CausalGraph) -> Self {
-        let times = SpanTimes::new(store, graph.family());
-        Self { store, graph, clocks: times.evidence().order(None), times }
+    /// O(spans + links).
+    pub(super) fn new(subject: &'a Observed<'a>, firsts: &'a Matches<'a>) -> Self {
+        let (store, forest) = (subject.store, subject.forest());
+        let mut order = Self { subject, firsts, times: SpanTimes::new(store, subject.family), inherits: Vec::new() };
+
+        let mut is_first = vec![false; store.len()];
+        (0..forest.trees().len()).flat_map(|tree| firsts.own(tree)).for_each(|span| is_first[*span as usize] = true);
+
+        let mut inherits = vec![false; store.len()];
+        let mut earliest: HashMap<usize, FirstToFinish> = HashMap::default();
+        for at in forest.top_down() {
+            let (span, own_tree) = (store.span(at), forest.tree_of(at));
+            let mut is_preceded_through = |above: &u32| {
+                let (above, source) = (*above as usize, forest.tree_of(*above as usize));
+                if is_first[above] || inherits[above] {
+                    return true;
+                }
+                if source == own_tree || forest.trees()[source].is_batch() {
+                    return false;
+                }
+
+                // A receive may begin before its message is sent.
+                let later = if subject.family.is_transport(span) { store.span(above) } else { span };
+                let earliest = earliest.entry(source).or_insert_with(|| order.first_to_finish(source));
+                earliest.before(later.index(), &order.times.of(later), order.clocks()) >= Finished::WithinResolution
+            };
+
+            let (tree, above) = (forest.trees()[own_tree], forest.above(at));
+            let inherited = if tree.root as usize == at && tree.is_batch() {
+                above.len() >= tree.messages as usize && above.iter().all(&mut is_preceded_through)
+            } else {
+                above.iter().any(&mut is_preceded_through)
+            };
+            inherits[at] = inherited;
+        }
+        order.inherits = inherits;
+        order
     }
 
-    /// For each of `seconds`, whether one of `firsts` is its ancestor, or had finished when it started.
-    pub(super) fn preceded(&self, firsts: &[usize], seconds: &[usize]) -> Vec<Preceded> {
-        let ends: Vec<EventId> = firsts.iter().filter_map(|first| self.graph.end(*first)).collect();
-        let starts: Vec<EventId> = seconds.iter().map(|&second| self.graph.start(second)).collect();
-        let follows = self.graph.follow_any(&ends, &starts);
-        let may_follow = std::cell::LazyCell::new(|| self.graph.may_follow_any(&ends, &starts));
+    fn clocks(&self) -> &'a ClockOrder {
+        &self.subject.times.offsets.order
+    }
 
-        let mut descendants = HashSet::default();
-        let mut todo = firsts.to_vec();
-        while let Some(span) = todo.pop() {
-            let children = self.graph.family().children(span).iter().map(|&child| child as usize);
-            todo.extend(children.filter(|child| descendants.insert(*child)));
-        }
+    fn first_to_finish(&self, tree: usize) -> FirstToFinish {
+        let firsts = self.firsts.own(tree).iter().map(|first| self.subject.store.span(*first as usize));
+        FirstToFinish::among(firsts.filter(|span| span.end() != 0).map(|span| (span.index(), self.times.of(span))))
+    }
 
-        let ended = firsts.iter().map(|&first| self.store.span(first)).filter(|span| span.end() != 0);
-        let earliest = FirstToFinish::among(ended.map(|span| (span.index(), self.times.of(span))));
+    /// For each of some spans of a tree, whether one of the firsts is its ancestor, or had finished when it started.
+    pub(super) fn preceded(&self, tree: usize, seconds: &[u32]) -> Vec<Preceded> {
+        let graph = &**self.subject.graph;
+        let ends: Vec<EventId> = self.firsts.own(tree).iter().filter_map(|first| graph.end(*first as usize)).collect();
+        let starts: Vec<EventId> = seconds.iter().map(|second| graph.start(*second as usize)).collect();
+        let follows = graph.follow_any(&ends, &starts);
+        let may_follow = std::cell::LazyCell::new(|| graph.may_follow_any(&ends, &starts));
+
+        let earliest = self.first_to_finish(tree);
         let answers = seconds.iter().zip(follows).enumerate().map(|(place, (&second, follows))| {
-            match earliest.before(second, &self.times.of(self.store.span(second)), &self.clocks) {
-                _ if descendants.contains(&second) => Preceded::Causally,
+            let second = self.subject.store.span(second as usize);
+            match earliest.before(second.index(), &self.times.of(second), self.clocks()) {
+                _ if self.inherits[second.index()] => Preceded::ByRequest,
                 finished if follows && finished != Finished::WithinResolution => Preceded::Causally,
                 Finished::No if may_follow[place] => Preceded::ByClocks(Finished::Unknown),
                 finished => Preceded::ByClocks(finished),

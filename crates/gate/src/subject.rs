@@ -6,7 +6,8 @@ use crate::conditions::syntax::{Node, NodeKind, SyntaxError};
 use crate::conditions::{Condition, Name, Names, condition};
 use crate::outcome::{Answer, SpanRef};
 use crate::store::{SpanStore, StoredSpan};
-use causet_traces::causal::lags::ClockCorrections;
+use crate::times::RecordedTimes;
+use causet_traces::calls::RequestForest;
 use std::ops::Deref;
 
 /// The spans that expectations are evaluated on.
@@ -17,28 +18,38 @@ pub struct Observed<'a> {
     pub family: &'a Family,
     /// Only claims about order ask for it. To build it takes longer than all else that a gate does.
     pub graph: &'a dyn Deref<Target = CausalGraph>,
-    pub missing: Option<&'a [usize]>,
+    /// The number of spans that are known to be missing; `None` if incomplete traces are accepted as they are.
+    pub missing: Option<usize>,
     /// The routes that the user has listed.
     pub routes: &'a [String],
     /// What all traces prove about clocks, also those of other partitions.
-    pub clocks: &'a ClockCorrections,
+    pub times: &'a RecordedTimes,
 }
 
-impl Observed<'_> {
+impl<'a> Observed<'a> {
+    pub(super) fn forest(&self) -> &'a RequestForest {
+        self.family.forest(self.store)
+    }
+
+    /// Whether what the traces lack can make a verdict unknown.
+    pub(super) fn counts_gaps(&self) -> bool {
+        self.missing.is_some()
+    }
+
     /// How many spans may meet a condition although they are not counted: missing ones, and those that lack the data.
     pub(super) fn unseen(&self, condition: &Condition) -> usize {
         let Some(missing) = self.missing else { return 0 };
 
         // Every span has a name and a service.
         if matches!(condition, Condition::Named(_)) {
-            return missing.len();
+            return missing;
         }
-        missing.len() + self.store.iter().filter(|span| condition.answer(self.store, *span).is_none()).count()
+        missing + self.store.iter().filter(|span| condition.answer(self.store, *span).is_none()).count()
     }
 
     /// How many spans have not ended, if that matters.
     pub(super) fn count_open<'s>(&self, open: impl Iterator<Item = StoredSpan<'s>>) -> usize {
-        if self.missing.is_some() { open.count() } else { 0 }
+        if self.counts_gaps() { open.count() } else { 0 }
     }
 }
 

@@ -42,18 +42,21 @@ pub(super) struct Count {
     pub all: usize,
     pub found: usize,
     pub unseen: usize,
+    /// Recorded spans that count too if they are calls of their service.
+    pub optional: usize,
     pub examples: Examples,
 }
 
 impl Count {
     pub(super) fn of(store: &SpanStore, found: &[usize], all: usize, unseen: usize) -> Self {
-        Self { all, found: found.len(), unseen, examples: Examples::first(store, found) }
+        Self { all, found: found.len(), unseen, optional: 0, examples: Examples::first(store, found) }
     }
 
     pub(super) fn merge(&mut self, other: Self) {
         self.all += other.all;
         self.found += other.found;
         self.unseen += other.unseen;
+        self.optional += other.optional;
         self.examples.merge(other.examples);
     }
 }
@@ -73,35 +76,13 @@ pub(super) struct Rate {
     pub may_succeed: f64,
     /// The successes in traces that serve no call or message.
     pub unserved: f64,
-    /// The failures and the successes in traces that only continue another one.
-    pub failed_jobs: f64,
-    pub succeeded_jobs: f64,
-}
-
-/// What the trace of a call or request does.
-#[derive(Clone, Copy, PartialEq, Eq)]
-pub(super) enum Role {
-    Request,
-    /// It only continues another trace.
-    Job,
-    /// It serves no call or message.
-    Unserved,
 }
 
 impl Rate {
-    pub(super) fn add_failure(&mut self, weight: f64, role: Role) {
-        self.failed += weight;
-        if role == Role::Job {
-            self.failed_jobs += weight;
-        }
-    }
-
-    pub(super) fn add_success(&mut self, weight: f64, role: Role) {
+    pub(super) fn add_success(&mut self, weight: f64, is_serving: bool) {
         self.succeeded += weight;
-        match role {
-            Role::Request => {}
-            Role::Job => self.succeeded_jobs += weight,
-            Role::Unserved => self.unserved += weight,
+        if !is_serving {
+            self.unserved += weight;
         }
     }
 
@@ -114,8 +95,6 @@ impl Rate {
         self.may_fail += other.may_fail;
         self.may_succeed += other.may_succeed;
         self.unserved += other.unserved;
-        self.failed_jobs += other.failed_jobs;
-        self.succeeded_jobs += other.succeeded_jobs;
     }
 }
 
@@ -126,8 +105,11 @@ pub(super) struct Numbers {
     pub count: Count,
     /// Each with its weight.
     pub ascending: Vec<(f64, f64)>,
-    /// Further ones, of traces that only continue another one; ascending.
-    pub jobs: Vec<(f64, f64)>,
+    /// If each is known only as a range: the lower and the upper ends, ascending.
+    pub least: Vec<(f64, f64)>,
+    pub most: Vec<(f64, f64)>,
+    /// Further ones, of spans that may or may not be calls of their service; ascending.
+    pub optional: Vec<(f64, f64)>,
     /// Without weights.
     pub sum: f64,
     /// The slowest span, which is an example even if it keeps the limit.
@@ -143,9 +125,13 @@ impl Numbers {
         self.count.merge(other.count);
         self.sum += other.sum;
         self.slowest.merge(other.slowest);
-        for (ours, theirs) in
-            [(&mut self.ascending, other.ascending), (&mut self.jobs, other.jobs), (&mut self.polls, other.polls)]
-        {
+        for (ours, theirs) in [
+            (&mut self.ascending, other.ascending),
+            (&mut self.least, other.least),
+            (&mut self.most, other.most),
+            (&mut self.optional, other.optional),
+            (&mut self.polls, other.polls),
+        ] {
             ours.extend(theirs);
             ours.order_by(|a, b| a.0.total_cmp(&b.0));
             if ours.len() > MAX_NUMBERS {

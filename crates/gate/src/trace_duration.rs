@@ -1,136 +1,73 @@
-//! How long traces take with their queues and jobs, including the jobs that run in linked traces.
+//! How long requests take with their queues and jobs.
 
-use crate::calls::{Call, Continuations, Family, Reply};
-use crate::store::SpanStore;
-use causet_checkers::order::Sort;
-use causet_traces::causal::lags::ClockCorrections;
+use super::subject::Observed;
+use super::times::{LastEnds, RecordedTimes, TimeRange, frames};
+use causet_traces::calls::TreeOrigin;
 use causet_traces::store::ClockId;
-use foldhash::HashSet;
-use std::cmp::Reverse;
-use std::collections::BTreeMap;
+use foldhash::HashMap;
 
-#[derive(Clone, Copy, Default)]
+/// How long a request or a job takes with all that it leads to.
+#[derive(Clone, Copy)]
 pub(super) struct TraceDuration {
     /// `None` if no span has a start.
-    start: Option<u64>,
-    end: u64,
-    /// Whether a span has not ended, so that it may take any time longer.
+    pub ns: Option<TimeRange>,
     pub is_open: bool,
 }
 
-impl TraceDuration {
-    pub(super) fn ns(self) -> Option<u64> {
-        Some(self.end.saturating_sub(self.start?))
-    }
-}
+/// By the position of the first span of each tree and of each job. O((spans + links) · clocks of a request).
+pub(super) fn trace_durations(subject: &Observed<'_>) -> HashMap<usize, TraceDuration> {
+    let (store, family, forest) = (subject.store, subject.family, subject.forest());
+    let RecordedTimes { offsets, strays } = subject.times;
+    let frames = frames(store, family);
 
-/// By trace. O(n log n).
-pub(super) fn trace_durations(store: &SpanStore, family: &Family, clocks: &ClockCorrections) -> Vec<TraceDuration> {
-    let mut durations = vec![TraceDuration::default(); store.traces().len()];
-    let offsets = offsets_from_roots(store, family, clocks);
-    for span in store.iter() {
-        let duration = &mut durations[span.trace()];
-        duration.is_open |= !span.is_timed();
-        if span.start() > 0 {
-            let by_root = |time: u64| time.saturating_add_signed(offsets[span.index()]);
-            let start = by_root(family.start_of_work(span));
-            duration.start = Some(duration.start.map_or(start, |known| known.min(start)));
-            duration.end = duration.end.max(start).max(if span.end() > 0 { by_root(span.end()) } else { 0 });
+    // By span: the first span of its job, or else of its tree.
+    let mut heads = vec![0; store.len()];
+    let mut starts: HashMap<usize, TimeRange> = HashMap::default();
+    for at in forest.top_down() {
+        let (span, root) = (store.span(at), forest.trees()[forest.tree_of(at)].root as usize);
+        heads[at] = match forest.above(at) {
+            [] => root,
+            [above] if at != root && !forest.is_job(family, span) => heads[*above as usize],
+            _ => at,
+        };
+
+        if span.start() > 0 && frames[at].clock == frames[heads[at]].clock {
+            let start = TimeRange::exact(family.start_of_work(span)).corrected(frames[at].lead);
+            let known = starts.entry(heads[at]).or_insert(start);
+            if start.likely < known.likely {
+                *known = start;
+            }
         }
     }
 
-    if let Some(jobs) = family.continuations(store) {
-        add_jobs(&LinkedJobs { store, family, jobs }, clocks, &offsets, &mut durations);
+    let mut durations = HashMap::default();
+    let mut unfinished: HashMap<usize, LastEnds> = HashMap::default();
+    let mut stray_ends: HashMap<ClockId, Option<TimeRange>> = HashMap::default();
+    for at in forest.top_down().rev() {
+        let (span, clock) = (store.span(at), frames[at].clock);
+        unfinished.entry(heads[at]).or_default().add_span(span, frames[at], family);
+        if heads[at] != at {
+            continue;
+        }
+
+        let mut ends = unfinished.remove(&at).unwrap_or_default();
+        if forest.is_job(family, span) {
+            ends.longest_job_ns = ends.longest_job_ns.max(span.duration());
+        }
+        let with_strays = *stray_ends.entry(clock).or_insert_with(|| strays.by(clock, offsets));
+        let with_strays = with_strays.filter(|_| subject.counts_gaps());
+        let end = ends.by(clock, offsets).map(|end| with_strays.map_or(end, |stray| end.max(stray)));
+        let ns =
+            end.zip(starts.get(&at)).map(|(end, start)| end.since(*start).max(TimeRange::exact(ends.longest_job_ns)));
+        durations.insert(at, TraceDuration { ns, is_open: ends.is_open || strays.is_open });
+
+        let tree = forest.trees()[forest.tree_of(at)];
+        if tree.origin == TreeOrigin::OneOfBatch && tree.root as usize == at {
+            ends = ends.only_possibly();
+        }
+        for above in forest.above(at) {
+            unfinished.entry(heads[*above as usize]).or_default().merge(&ends);
+        }
     }
     durations
-}
-
-/// By span: the least correction that its times provably need to be read by the clock of its root span.
-fn offsets_from_roots(store: &SpanStore, family: &Family, clocks: &ClockCorrections) -> Vec<i64> {
-    let mut offsets = vec![0_i64; store.len()];
-    let mut next = Vec::new();
-    for top in store.iter().filter(|span| family.parent(span.index()).is_none()) {
-        let root = family.roots()[top.trace()].map_or(top, |root| store.span(root as usize));
-        next.push(top);
-        while let Some(caller) = next.pop() {
-            let inherited = offsets[caller.index()];
-            for callee in family.children_of(caller) {
-                offsets[callee.index()] = if family.clock(callee) == family.clock(caller) {
-                    inherited
-                } else if let Some(lead) = proven_lead(Call { caller, callee }, family) {
-                    inherited.saturating_sub(lead)
-                } else {
-                    clocks.of(family.clock(callee), family.clock(root))
-                };
-                next.push(callee);
-            }
-        }
-    }
-    offsets
-}
-
-/// How far a server's clock is ahead of its client's, if it ran within the call. A reply that is only presumed proves nothing:
-/// the server may really have run late.
-fn proven_lead(call: Call<'_>, family: &Family) -> Option<i64> {
-    let bounds = call.skew_bounds(family).filter(|_| family.reply(call.callee) == Some(Reply::Received))?;
-    Some(bounds.least?.max(0).min(bounds.most))
-}
-
-fn add_jobs(linked: &LinkedJobs<'_>, clocks: &ClockCorrections, offsets: &[i64], durations: &mut [TraceDuration]) {
-    let LinkedJobs { store, family, jobs } = *linked;
-    let spans = || store.iter().filter_map(|span| Some((jobs.job_of(span.index() as u32)?, span)));
-
-    let open = spans().filter(|(_, span)| !span.is_timed()).map(|(job, _)| JobTime { job, ns: 0 });
-    linked.pass_to_senders(open.collect(), |trace, _| durations[trace].is_open = true);
-
-    let mut ends: BTreeMap<Option<ClockId>, Vec<JobTime>> = BTreeMap::new();
-    for (job, span) in spans().filter(|(_, span)| span.start() > 0) {
-        // A corrected time is one by the clock of its own root.
-        let offset = offsets[span.index()];
-        let root = family.roots()[span.trace()].filter(|_| offset != 0);
-        let clock = family.clock(root.map_or(span, |root| store.span(root as usize)));
-        let corrected = clocks.is_corrected(clock).then_some(clock);
-        let ns = span.end().max(span.start()).saturating_add_signed(offset);
-        ends.entry(corrected).or_default().push(JobTime { job, ns });
-    }
-    for (corrected, ends) in ends {
-        linked.pass_to_senders(ends, |trace, end| {
-            let root = family.roots()[trace].map(|root| family.clock(store.span(root as usize)));
-            let correction = corrected.zip(root).map_or(0, |(clock, root)| clocks.of(clock, root));
-            durations[trace].end = durations[trace].end.max(end.saturating_add_signed(correction));
-        });
-    }
-
-    // A trace takes at least as long as its longest job, whatever the clocks say.
-    let handlers = spans().filter(|(job, span)| *job as usize == span.index() && !family.is_receive(*span));
-    let lengths = handlers.map(|(job, span)| JobTime { job, ns: span.duration() });
-    linked.pass_to_senders(lengths.collect(), |trace, length| {
-        let duration = &mut durations[trace];
-        duration.end = duration.end.max(duration.start.unwrap_or(0).saturating_add(length));
-    });
-}
-
-struct LinkedJobs<'a> {
-    store: &'a SpanStore,
-    family: &'a Family,
-    jobs: &'a Continuations,
-}
-
-struct JobTime {
-    job: u32,
-    ns: u64,
-}
-
-impl LinkedJobs<'_> {
-    /// Gives each trace the largest time of the jobs that it led to, and perhaps smaller ones. The largest comes first, so no
-    /// job is visited twice.
-    fn pass_to_senders(&self, mut times: Vec<JobTime>, mut take: impl FnMut(usize, u64)) {
-        times.order_by_number(|time| Reverse(time.ns));
-        let mut seen = HashSet::default();
-        for JobTime { job, ns } in times {
-            for sender in self.jobs.preceding(job, usize::MAX, &mut seen).senders {
-                take(self.store.span(sender as usize).trace(), ns);
-            }
-        }
-    }
 }

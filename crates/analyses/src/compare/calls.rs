@@ -5,6 +5,7 @@ use crate::causal::span_ref;
 use crate::outcome::{CallStats, SpanRef, TimeWindow};
 use crate::statistics::{collected, hashed, mixed, nearest_rank, quantile, sorted};
 use crate::store::{SpanKind, SpanStore, StoredSpan, Sym};
+use causet_checkers::order::Sort;
 use serde::{Deserialize, Serialize};
 use std::collections::BTreeMap;
 use std::ops::AddAssign;
@@ -156,17 +157,29 @@ impl Calls {
         let root_of = |trace: u32| root_operations[trace as usize];
         let weights = Sampling::new(store).evened(store, family, |trace| counts(trace).then_some(0));
         let counts = |trace: usize| counts(trace) && weights[trace] > 0.0;
+
+        // A linked job counts for its request, unless that is in the other group.
+        let forest = family.forest(store);
+        let request_of = |span: StoredSpan<'_>| {
+            let tree = forest.trees()[forest.tree_of(span.index())];
+            let first = store.span(tree.root as usize).trace();
+            if counts(first) { first } else { span.trace() }
+        };
+        let is_request = |trace: usize| {
+            counts(trace) && roots[trace].is_none_or(|root| request_of(store.span(root as usize)) == trace)
+        };
+
         let (kinds, works) = (family.kinds(store), family.works(store));
         let kind = |root: StoredSpan<'_>| hashed(root.service_text()) ^ u64::from(kinds.of_request(family, root));
         let kinds: Vec<u64> = roots.iter().map(|root| root.map_or(0, |root| kind(store.span(root as usize)))).collect();
         let addresses = family.addresses(store);
         let peers: Vec<u64> = addresses.texts().iter().map(|address| mixed(hashed(address))).collect();
         let part = |call: &Made| kinds[call.trace as usize] ^ peers[call.address as usize];
-        for (_, start) in store.trace_starts().into_iter().enumerate().filter(|(trace, _)| counts(*trace)) {
+        for (_, start) in store.trace_starts().into_iter().enumerate().filter(|(trace, _)| is_request(*trace)) {
             let start = start.unwrap_or(calls.traces.end_ns);
             calls.traces = calls.traces.and(TimeWindow { traces: 1, start_ns: start, end_ns: start });
         }
-        let requests = family.requests(store).filter(|root| counts(root.trace()));
+        let requests = family.requests(store).filter(|root| is_request(root.trace()));
         let by_root = store.classes().collect_among(requests, |root| Some(Operation::of(root)), |count, _| *count += 1);
         calls.roots = by_root.into_iter().map(|(root, count)| (root.text(store), count)).collect();
 
@@ -175,9 +188,13 @@ impl Calls {
         let spans =
             family.by_trace().items().iter().map(|span| store.span(*span as usize)).filter(|span| counts(span.trace()));
         let mut insert = |groups: Vec<(CallKind<Sym, usize>, Vec<Made>)>| {
-            for (CallKind { caller, callee, work, is_inner }, made) in
+            for (CallKind { caller, callee, work, is_inner }, mut made) in
                 groups.into_iter().filter(|(_, made)| !made.is_empty())
             {
+                if store.has_links() {
+                    made.iter_mut().for_each(|call| call.trace = request_of(store.span(call.span as usize)) as u32);
+                    made.order_by_number(|call| call.trace);
+                }
                 let caller = caller.map(|caller| store.text(caller).to_owned());
                 let kind =
                     CallKind { caller, callee: callee.text(store), work: works.labels()[work].clone(), is_inner };

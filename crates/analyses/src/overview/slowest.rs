@@ -27,8 +27,8 @@ pub(super) fn slowest(store: &SpanStore, graph: &CausalOutline) -> Vec<SlowTrace
 
     // A job of several requests counts for the earliest one, which waited longest. So each job is visited once.
     let mut roots: Vec<_> = family.awaited_requests(store).collect();
-    if let Some(jobs) = family.continuations(store) {
-        roots.order_by_key(|root| (jobs.job_of(root.index() as u32).is_some(), root.start(), root.trace_id()));
+    if store.has_links() {
+        roots.order_by_key(|root| (root.start(), root.trace_id()));
     }
 
     let rank = |request: &Request<'_>| (Reverse(request.duration_ns), request.root.trace());

@@ -20,6 +20,8 @@ pub(super) enum Trouble {
     Early,
     /// The clocks can't tell.
     Unordered,
+    /// It depends on which request a job, or a step of a batch, belongs to.
+    Unassigned,
     /// A violation that a further span could mend.
     Lacking,
     /// A violation that no further span could mend.
@@ -43,6 +45,8 @@ pub(super) struct KeySpans<'a> {
     pub last: Moment,
     /// See `Sightings::lead_in_end_ns`.
     pub lead_in_end_ns: u64,
+    /// Whether there are partners that may belong to any request.
+    pub has_stray_partners: bool,
 }
 
 /// Whether a comparison must hold for all readings of the clocks, or for one.
@@ -151,6 +155,7 @@ impl<'a> KeySpans<'a> {
             partner.causes.iter().for_each(|cause| effects.entry(*cause).or_default().push(partner));
         }
 
+        let has_pooled = self.partners.iter().any(|partner| partner.is_pooled);
         let mut worst = None;
         for span in self.subjects {
             let [certain, possible] = MODALITIES.map(|modality| {
@@ -170,7 +175,19 @@ impl<'a> KeySpans<'a> {
             let is_due = self.lags.elapsed(self.clocks, span.moments.start, self.last).least >= within;
             let is_met = wanted.contains(&certain) && wanted.contains(&possible);
             let may_repeat = times.is_some() && within != i128::MAX && !is_due;
+
+            // In a batch, a partner may be that of another message.
+            let may_have_more = span.lacks_relatives || self.has_stray_partners;
+            let is_short = span.is_pooled && has_pooled && self.partners.len() < self.subjects.len();
+            let is_count_unknown = times.is_some() && (has_pooled || may_have_more && certain <= *wanted.end());
+            let is_unassigned = if possible < *wanted.start() {
+                may_have_more || has_pooled && possible > 0
+            } else {
+                is_count_unknown || is_short || has_pooled && !is_met
+            };
+
             let trouble = match () {
+                () if is_unassigned => Trouble::Unassigned,
                 () if is_met && may_repeat => Trouble::Pending,
                 () if is_met => continue,
                 () if certain > *wanted.end() => Trouble::Conflict,
@@ -186,6 +203,7 @@ impl<'a> KeySpans<'a> {
     fn before(&self) -> Option<Breach<'a>> {
         let numbers: BTreeMap<SpanKey, usize> = self.partners.iter().map(Sighting::id).zip(0..).collect();
         let earliest = FirstToFinish::among(self.partners.iter().map(|partner| partner.moments).enumerate());
+        let first_starts = Vec::from_iter(self.lanes(self.partners).into_iter().map(|lane| lane[0]));
 
         let mut worst = None;
         for span in self.subjects.iter().filter(|span| !span.causes.iter().any(|cause| numbers.contains_key(cause))) {
@@ -193,6 +211,11 @@ impl<'a> KeySpans<'a> {
             let trouble = match earliest.before(own_number, &span.moments, self.clocks) {
                 Finished::Yes | Finished::WithinResolution => continue,
                 Finished::Unknown => Trouble::Unordered,
+                Finished::No
+                    if span.lacks_relatives && first_starts.iter().any(|first| self.may_precede(first, span)) =>
+                {
+                    Trouble::Unassigned
+                }
                 Finished::No if self.partners.is_empty() && span.moments.start.earliest < self.lead_in_end_ns => {
                     Trouble::Early
                 }
@@ -201,6 +224,10 @@ impl<'a> KeySpans<'a> {
             note(&mut worst, Breach { trouble, span, other: None });
         }
         worst
+    }
+
+    fn may_precede(&self, first: &Sighting, second: &Sighting) -> bool {
+        first.id() != second.id() && self.clocks.elapsed(first.moments.start, second.moments.start).most >= 0
     }
 
     /// Of the spans that start before a span finishes, the last to finish overlaps it if any does.

@@ -32,6 +32,10 @@ pub(super) struct Sighting {
     pub value: Value,
     /// Of a B: spans that started before it whatever the clocks say.
     pub causes: Box<[SpanKey]>,
+    /// Whether it is one of the steps of a batch, or stands for several of them.
+    pub is_pooled: bool,
+    /// Whether the recording does not show all of its request: its partners, or its causes.
+    pub lacks_relatives: bool,
 }
 
 impl Sighting {
@@ -97,7 +101,8 @@ impl PackedSightings {
     fn pack(&mut self, span: &Sighting, record: &mut RecordWriter) {
         let SpanMoments { trace_id: _, start, end, reply, request } = span.moments;
         record.id(span.id());
-        record.number(reply.is_some().into());
+        record
+            .number(u64::from(reply.is_some()) | u64::from(span.is_pooled) << 1 | u64::from(span.lacks_relatives) << 2);
 
         // In this order, each time is usually a little after the one before it.
         let mut previous = 0;
@@ -117,7 +122,8 @@ impl PackedSightings {
     fn unpack(&self, record: &[u8]) -> Sighting {
         let mut record = RecordReader(&record[key_of(record).len() + size_of::<u32>()..]);
         let SpanKey { trace_id, span_id } = record.id();
-        let has_reply = record.number() == 1;
+        let flags = record.number();
+        let [has_reply, is_pooled, lacks_relatives] = [0, 1, 2].map(|bit| flags >> bit & 1 == 1);
 
         let mut earliest = 0_u64;
         let mut moment = || {
@@ -131,6 +137,8 @@ impl PackedSightings {
         Sighting {
             span_id,
             moments,
+            is_pooled,
+            lacks_relatives,
             service: self.names.get(record.number()),
             operation: self.names.get(record.number()),
             value: self.values.get(record.number()),

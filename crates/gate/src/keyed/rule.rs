@@ -21,14 +21,14 @@ pub(crate) struct KeyedRule<'a> {
     pub(super) subject: &'a Node,
     /// The spans that meet the demand: B of `leads_to`, and A of `before`.
     pub(super) partner: Option<&'a Node>,
-    /// The parts of the key. Each names attributes or columns, separated by `|`. Without any, the key is the trace.
+    /// The parts of the key. Each names attributes or columns, separated by `|`. Without any, the key is the request.
     pub(super) by: Vec<&'a str>,
     pub(super) clock_uncertainty: Option<Duration>,
 }
 
 impl<'a> KeyedRule<'a> {
-    /// Whether its key is a trace with the jobs that continue it.
-    pub(crate) fn follows_messages(&self) -> bool {
+    /// Whether its key is a request with its jobs.
+    pub(crate) fn is_by_request(&self) -> bool {
         matches!(self.demand, Demand::LeadsTo { .. }) && self.by.is_empty()
     }
 

@@ -2,19 +2,21 @@
 
 use super::packed::{KeySightings, PackedSightings, Sighting, SpanKey};
 use super::rule::{Demand, KeyedRule};
-use crate::calls::{Family, JobOrigins};
+use crate::calls::Family;
 use crate::causal::before::{ClockEvidence, Moment, SpanTimes};
 use crate::causal::lags::LagEvidence;
 use crate::conditions::syntax::{Node, NodeKind, SyntaxError};
 use crate::conditions::{Condition, Names, attribute, condition};
 use crate::formats::json_value;
+use crate::matches::Matches;
 use crate::store::{Any, SpanKind, SpanStore, StoredSpan, Sym};
+use crate::subject::Observed;
 use crate::tally::Count;
 use causet_checkers::history::Value;
+use causet_traces::calls::{RequestForest, TreeOrigin};
 use causet_traces::statements::Statements;
 use causet_traces::transactions::StatementSpans;
-use foldhash::{HashMap, HashSet};
-use std::collections::BTreeMap;
+use foldhash::HashMap;
 use std::sync::Arc;
 
 /// The spans that meet one condition.
@@ -23,8 +25,8 @@ pub(super) struct Side {
     pub by_key: PackedSightings,
     /// Those that lack a key, a number or a time, and those that may or may not meet it.
     pub unplaced: Count,
-    /// Whether some are at the end of a chain of jobs that is too long to follow.
-    pub has_long_chain: bool,
+    /// Those that may belong to any request.
+    pub in_strays: usize,
 }
 
 #[derive(Default)]
@@ -46,8 +48,12 @@ pub(crate) struct Sightings {
 
 impl Sightings {
     /// O(spans + sightings · log keys).
-    pub(crate) fn gather(rule: &KeyedRule<'_>, family: &Family, names: &Names<'_>) -> Result<Self, SyntaxError> {
-        let store = names.store;
+    pub(crate) fn gather(
+        rule: &KeyedRule<'_>,
+        observed: &Observed<'_>,
+        names: &Names<'_>,
+    ) -> Result<Self, SyntaxError> {
+        let (store, family) = (observed.store, observed.family);
         let mut found = Self::default();
         let subject = condition(rule.subject, names)?;
         let partner = rule.partner.map(|node| partner_condition(node, names, &mut found.absent_name)).transpose()?;
@@ -56,6 +62,7 @@ impl Sightings {
             rule,
             store,
             family,
+            forest: observed.forest(),
             times: SpanTimes::new(store, family),
             statements: Statements::new(store),
             transactions: StatementSpans::new(store, family),
@@ -65,10 +72,25 @@ impl Sightings {
             needs_commit: false,
         };
         let is_before = matches!(rule.demand, Demand::Before);
-        found.subjects = reader.side(&subject, partner.as_ref().filter(|_| is_before));
-        if let Some(partner) = &partner {
-            reader.needs_commit = true;
-            found.partners = reader.side(partner, Some(&subject).filter(|_| !is_before));
+        let mut subjects = reader.select(&subject, partner.as_ref().filter(|_| is_before));
+        reader.needs_commit = true;
+        let partners = partner.as_ref().map(|partner| reader.select(partner, Some(&subject).filter(|_| !is_before)));
+        let mut partners = partners.unwrap_or_default();
+
+        if rule.is_by_request() {
+            found.partners.in_strays = reader.place_in_requests(&mut subjects, &mut partners, observed);
+        } else if is_before {
+            // The request of a shared or stray job may be a cause that is still running.
+            for selected in &mut subjects.spans {
+                let tree = reader.forest.trees()[reader.forest.tree_of(selected.span)];
+                selected.sighting.lacks_relatives = reader.forest.sources(reader.forest.tree_of(selected.span)).len()
+                    > 0
+                    || tree.is_stray && observed.counts_gaps();
+            }
+        }
+        for (side, selection) in [(&mut found.subjects, subjects), (&mut found.partners, partners)] {
+            selection.spans.iter().for_each(|selected| side.by_key.add(&selected.key, &selected.sighting));
+            side.unplaced = Count::of(store, &selection.unplaced, 0, 0);
         }
 
         found.has_columns = reader.has_columns;
@@ -97,7 +119,7 @@ impl Sightings {
     pub(crate) fn merge(&mut self, other: Self) {
         for (ours, theirs) in [(&mut self.subjects, other.subjects), (&mut self.partners, other.partners)] {
             ours.unplaced.merge(theirs.unplaced);
-            ours.has_long_chain |= theirs.has_long_chain;
+            ours.in_strays += theirs.in_strays;
             ours.by_key.merge(theirs.by_key);
         }
         self.clocks.merge(other.clocks);
@@ -107,11 +129,6 @@ impl Sightings {
         self.has_columns |= other.has_columns;
         self.absent_name = self.absent_name.take().or(other.absent_name);
     }
-}
-
-/// The key of a rule without `by`.
-fn trace_key(trace_id: u128) -> Vec<String> {
-    vec![format!("{trace_id:032x}")]
 }
 
 /// Elsewhere an unknown name is an error. But a compensation that never runs is the very fault that a rule looks for.
@@ -134,10 +151,26 @@ fn partner_condition(
     }
 }
 
+/// The spans of a store that meet one condition.
+#[derive(Default)]
+struct Selection {
+    spans: Vec<Selected>,
+    unplaced: Vec<usize>,
+    /// If these are the spans B, by span: its nearest ancestor that is an A.
+    ancestors: Vec<Option<u32>>,
+}
+
+struct Selected {
+    span: usize,
+    key: Vec<String>,
+    sighting: Sighting,
+}
+
 struct Reader<'a> {
     rule: &'a KeyedRule<'a>,
     store: &'a SpanStore,
     family: &'a Family,
+    forest: &'a RequestForest,
     times: SpanTimes<'a>,
     statements: Statements,
     transactions: StatementSpans<'a>,
@@ -150,11 +183,10 @@ struct Reader<'a> {
 
 impl<'a> Reader<'a> {
     /// `earlier`: the condition A, if these are the spans B.
-    fn side(&mut self, condition: &Condition, earlier: Option<&Condition>) -> Side {
+    fn select(&mut self, condition: &Condition, earlier: Option<&Condition>) -> Selection {
         let store = self.store;
-        let ancestors = earlier.map(|earlier| self.nearest_ancestors(earlier));
-        let mut side = Side::default();
-        let mut unplaced = Vec::new();
+        let ancestors = earlier.map(|earlier| self.nearest_ancestors(earlier)).unwrap_or_default();
+        let mut selection = Selection { ancestors, ..Selection::default() };
 
         for span in store.iter() {
             let answer = condition.answer(store, span);
@@ -162,56 +194,125 @@ impl<'a> Reader<'a> {
                 continue;
             }
             let answer = answer.filter(|_| !(self.needs_commit && self.transactions.is_uncommitted(span)));
-            match answer.and(self.key(span)).zip(self.sighting(span, ancestors.as_deref())) {
-                Some((key, sighting)) => {
-                    side.by_key.add(&key, &sighting);
-                    if let Some(ancestors) = ancestors.as_deref().filter(|_| self.rule.follows_messages()) {
-                        self.add_to_origins(span, &sighting, ancestors, &mut side);
-                    }
+            match answer.and(self.key(span)).zip(self.sighting(span, &selection.ancestors)) {
+                Some((key, sighting)) => selection.spans.push(Selected { span: span.index(), key, sighting }),
+                None => selection.unplaced.push(span.index()),
+            }
+        }
+        selection
+    }
+
+    /// Gives each request the partners that the trees directly below it have for it, and marks the subjects that may have others.
+    /// Returns how many partners may belong to any request.
+    fn place_in_requests(&self, subjects: &mut Selection, partners: &mut Selection, observed: &Observed<'_>) -> usize {
+        let forest = self.forest;
+        let spans = Vec::from_iter(partners.spans.iter().map(|partner| partner.span));
+        // The verdict allows for missing spans by their number.
+        let matches = Matches::among(&spans, &[], &Observed { missing: observed.missing.map(|_| 0), ..*observed });
+
+        // By tree: its partners, with those of the jobs that it passes its messages on to.
+        let mut steps: Vec<Vec<&Selected>> = vec![Vec::new(); forest.trees().len()];
+        for partner in &partners.spans {
+            let tree = forest.tree_of(partner.span);
+            let is_passed_on = forest.trees()[tree].origin == TreeOrigin::OneOfBatch;
+            steps[forest.sources(tree).next().filter(|_| is_passed_on).unwrap_or(tree)].push(partner);
+        }
+
+        let mut shared = Vec::new();
+        let mut listed_below = vec![0_usize; forest.trees().len()];
+        for (at, tree) in forest.trees().iter().enumerate().filter(|(at, _)| !steps[*at].is_empty()) {
+            let (sightings, count) = self.share_of_each_message(at, &steps[at], &matches);
+            let mut senders = Vec::from_iter(forest.above(tree.root as usize).iter().map(|sender| *sender as usize));
+            senders.retain(|sender| forest.tree_of(*sender) != at);
+            senders.sort_unstable_by_key(|sender| forest.tree_of(*sender));
+
+            for senders in senders.chunk_by(|a, b| forest.tree_of(*a) == forest.tree_of(*b)) {
+                let above = senders.iter().flat_map(|sender| [Some(*sender as u32), partners.ancestors[*sender]]);
+                let causes = self.span_keys(above.flatten());
+                let (span, source) = (senders[0], forest.tree_of(senders[0]));
+                listed_below[source] += count;
+                for sighting in &sightings {
+                    let sighting = Sighting { causes: causes.clone(), ..sighting.clone() };
+                    shared.push(Selected { span, key: self.request_key(source), sighting });
                 }
-                None => unplaced.push(span.index()),
             }
         }
-        side.unplaced = Count::of(store, &unplaced, 0, 0);
-        side
+
+        for subject in &mut subjects.spans {
+            let tree = forest.tree_of(subject.span);
+            let is_unrecorded = forest.trees()[tree].has_unrecorded_sender && forest.sources(tree).len() == 0;
+            let may_be_above = matches.most_above(tree) > 0 && (!is_unrecorded || forest.trees()[tree].is_stray);
+            subject.sighting.lacks_relatives = may_be_above || matches.most_below(tree) > listed_below[tree];
+            subject.sighting.is_pooled = forest.trees()[tree].is_batch();
+        }
+        for partner in &mut partners.spans {
+            let tree = forest.tree_of(partner.span);
+            partner.sighting.is_pooled = forest.trees()[tree].is_batch() && matches.own(tree).len() > 1;
+        }
+        partners.spans.append(&mut shared);
+        matches.in_strays
     }
 
-    /// A B in a linked job also counts for each trace that led to that job.
-    fn add_to_origins(&self, span: StoredSpan<'_>, sighting: &Sighting, ancestors: &[u64], side: &mut Side) {
-        let Some(jobs) = self.family.continuations(self.store) else { return };
-        let Some(job) = jobs.job_of(span.index() as u32) else { return };
-        let origins = jobs.preceding(job, JobOrigins::MAX_MESSAGES, &mut HashSet::default());
-        side.has_long_chain |= origins.is_cut;
+    /// What each sender certainly has of the partners of a tree, and how many of them that accounts for. The steps of a batch
+    /// become one sighting that starts at any time from the first to the last, so that none is copied for each sender.
+    fn share_of_each_message(
+        &self,
+        at: usize,
+        partners: &[&Selected],
+        matches: &Matches<'_>,
+    ) -> (Vec<Sighting>, usize) {
+        let tree = self.forest.trees()[at];
+        let is_whole = |partner: &&&Selected| !tree.is_batch() || partner.span == tree.root as usize;
+        let bare = |partner: &Selected| Sighting { causes: Box::default(), ..partner.sighting.clone() };
+        let mut sightings = Vec::from_iter(partners.iter().filter(is_whole).map(|partner| bare(partner)));
+        let mut count = sightings.len();
 
-        let mut causes: BTreeMap<u128, Vec<SpanKey>> = BTreeMap::new();
-        let senders = origins.senders.iter().map(|sender| self.store.span(*sender as usize));
-        for sender in senders.filter(|sender| sender.trace() != span.trace()) {
-            let trace_id = sender.trace_id();
-            let ids = [sender.id(), ancestors[sender.index()]].into_iter().filter(|id| *id != 0);
-            causes.entry(trace_id).or_default().extend(ids.map(|span_id| SpanKey { trace_id, span_id }));
+        let steps = Vec::from_iter(partners.iter().filter(|partner| !is_whole(partner)));
+        let starts = || steps.iter().map(|step| step.sighting.moments.start);
+        if let Some(first) = steps.iter().min_by_key(|step| step.sighting.moments.start.earliest)
+            && matches.has_step_for_each_message(at)
+            && starts().all(|start| start.clock == first.sighting.moments.start.clock)
+        {
+            let mut any = Sighting { is_pooled: steps.len() > 1, ..bare(first) };
+            any.moments.start.latest = starts().map(|start| start.latest).fold(0, u64::max);
+            sightings.push(any);
+            count += steps.len();
         }
-
-        let bare = Sighting { causes: Box::default(), ..sighting.clone() };
-        for (trace_id, mut causes) in causes {
-            causes.sort_unstable();
-            causes.dedup();
-            side.by_key.add(&trace_key(trace_id), &Sighting { causes: causes.into(), ..bare.clone() });
-        }
+        (sightings, count)
     }
 
-    /// By span: the id of its nearest ancestor that meets a condition, or 0.
-    fn nearest_ancestors(&self, condition: &Condition) -> Vec<u64> {
-        let mut nearest = vec![0; self.store.len()];
-        let mut todo: Vec<usize> = (0..self.store.len()).filter(|span| self.family.parent(*span).is_none()).collect();
-        while let Some(parent) = todo.pop() {
-            let span = self.store.span(parent);
-            let is_match =
-                condition.meets(self.store, span) && !(self.is_wrapped(span) && nearest[parent] == span.parent());
-            let inherited = if is_match { span.id() } else { nearest[parent] };
-            for &child in self.family.children(parent) {
-                nearest[child as usize] = inherited;
-                todo.push(child as usize);
+    /// The key of a rule without `by`.
+    fn request_key(&self, tree: usize) -> Vec<String> {
+        let tree = self.forest.trees()[tree];
+        let root = self.store.span(tree.root as usize);
+        let trace = format!("{:032x}", root.trace_id());
+        vec![if tree.begins_trace { trace } else { format!("{trace}, span {:016x}", root.id()) }]
+    }
+
+    /// Sorted, and each once.
+    fn span_keys(&self, spans: impl Iterator<Item = u32>) -> Box<[SpanKey]> {
+        let spans = spans.map(|span| self.store.span(span as usize));
+        let mut keys = Vec::from_iter(spans.map(|span| SpanKey { trace_id: span.trace_id(), span_id: span.id() }));
+        keys.sort_unstable();
+        keys.dedup();
+        keys.into()
+    }
+
+    /// By span: its nearest ancestor that meets a condition. A batch has none, since it has one for each message.
+    fn nearest_ancestors(&self, condition: &Condition) -> Vec<Option<u32>> {
+        let mut nearest = vec![None; self.store.len()];
+        // By span: itself if it matches, or else its nearest ancestor that does.
+        let mut inherited: Vec<Option<u32>> = vec![None; self.store.len()];
+        for at in self.forest.top_down() {
+            let (span, tree) = (self.store.span(at), self.forest.trees()[self.forest.tree_of(at)]);
+            if !(tree.is_batch() && tree.root as usize == at) {
+                nearest[at] = self.forest.above(at).iter().find_map(|above| inherited[*above as usize]);
             }
+
+            let is_layer =
+                || self.is_wrapped(span) && nearest[at].map(|above| above as usize) == self.family.parent(at);
+            inherited[at] =
+                if condition.meets(self.store, span) && !is_layer() { Some(at as u32) } else { nearest[at] };
         }
         nearest
     }
@@ -239,7 +340,7 @@ impl<'a> Reader<'a> {
     fn key(&mut self, span: StoredSpan<'_>) -> Option<Vec<String>> {
         let rule = self.rule;
         if rule.by.is_empty() {
-            return Some(trace_key(span.trace_id()));
+            return Some(self.request_key(self.forest.tree_of(span.index())));
         }
         rule.by.iter().map(|part| self.field(span, part)).collect()
     }
@@ -259,7 +360,7 @@ impl<'a> Reader<'a> {
         })
     }
 
-    fn sighting(&mut self, span: StoredSpan<'_>, ancestors: Option<&[u64]>) -> Option<Sighting> {
+    fn sighting(&mut self, span: StoredSpan<'_>, ancestors: &[Option<u32>]) -> Option<Sighting> {
         let demand = self.rule.demand;
         if span.start() == 0 && !matches!(demand, Demand::Unique) {
             return None;
@@ -270,13 +371,11 @@ impl<'a> Reader<'a> {
             _ => Value::Nil,
         };
 
-        let ancestor = ancestors.map(|ancestors| ancestors[span.index()]).filter(|id| *id != 0);
-        let ancestor = ancestor.map(|span_id| SpanKey { trace_id: span.trace_id(), span_id });
-        let links = span.links().filter(|_| ancestors.is_some() && matches!(demand, Demand::LeadsTo { .. }));
-        let mut causes: Vec<SpanKey> =
-            links.map(|link| SpanKey { trace_id: link.trace_id, span_id: link.span_id }).chain(ancestor).collect();
-        causes.sort_unstable();
-        causes.dedup();
+        // A span that handles a message starts after its sender.
+        let is_effect = !ancestors.is_empty() && matches!(demand, Demand::LeadsTo { .. });
+        let above = if is_effect { self.forest.above(span.index()) } else { &[] };
+        let senders = above.iter().copied().filter(|above| self.family.parent(span.index()) != Some(*above as usize));
+        let causes = self.span_keys(senders.chain(ancestors.get(span.index()).copied().flatten()));
 
         Some(Sighting {
             span_id: span.id(),
@@ -284,7 +383,9 @@ impl<'a> Reader<'a> {
             operation: self.text(span.name()),
             moments: self.times.of(span),
             value,
-            causes: causes.into(),
+            causes,
+            is_pooled: false,
+            lacks_relatives: false,
         })
     }
 

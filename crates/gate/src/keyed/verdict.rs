@@ -5,7 +5,6 @@ use super::packed::{KeySightings, Sighting};
 use super::rule::{Demand, KeyedRule};
 use super::sightings::{Side, Sightings};
 use super::timeline::KeyTimeline;
-use crate::calls::JobOrigins;
 use crate::conditions::syntax::SyntaxError;
 use crate::outcome::Answer;
 use crate::subject::Evaluation;
@@ -19,6 +18,10 @@ pub(crate) struct Recording<'a> {
     pub lack: Option<&'a str>,
     /// The number of missing spans; `None` if incomplete traces are accepted as they are.
     pub missing: Option<usize>,
+    /// Whether strays may belong to other requests.
+    pub counts_strays: bool,
+    /// Why the request of some job is not known, if so.
+    pub doubt_about_jobs: Option<&'a str>,
     /// What a report shows for a private value.
     pub stand_in: &'a dyn Fn(&str) -> String,
     /// Whether the values of an attribute are private.
@@ -54,7 +57,16 @@ pub(crate) fn judged(
     let lags = &seen.lags.lags(&seen.clocks);
     let lead_in_end_ns = seen.lead_in_end_ns();
     let mut counts: BTreeMap<Trouble, usize> = BTreeMap::new();
-    let frame = KeySpans { subjects: &[], partners: &[], clocks: &clocks, lags, last: seen.last, lead_in_end_ns };
+    let has_stray_partners = recording.counts_strays && seen.partners.in_strays > 0;
+    let frame = KeySpans {
+        subjects: &[],
+        partners: &[],
+        clocks: &clocks,
+        lags,
+        last: seen.last,
+        lead_in_end_ns,
+        has_stray_partners,
+    };
     let mut cases = seen.subjects.by_key.each_key().map(|KeySightings { key, spans }| KeyCase {
         partners: seen.partners.by_key.of_key(&key),
         subjects: spans,
@@ -89,6 +101,9 @@ pub(crate) fn judged(
         .filter(|_| trouble != Trouble::Conflict);
     let answer = if trouble >= Trouble::Lacking && excuse.is_none() { Answer::Violated } else { Answer::Unknown };
     parts.extend(excuse.map(|excuse| format!("but {excuse}")));
+    if trouble == Trouble::Unassigned {
+        parts.extend(recording.doubt_about_jobs.map(str::to_owned));
+    }
 
     let lag = |partner: &Sighting| lags.behind(partner.moments.start.clock, breach.span.moments.start.clock);
     if let Some(partner) = example.partners.iter().max_by_key(|partner| lag(partner)).filter(|of| lag(of) > 0) {
@@ -143,9 +158,6 @@ impl Recording<'_> {
 }
 
 fn unplaced(rule: &KeyedRule<'_>, side: &Side) -> Option<String> {
-    if side.has_long_chain {
-        return Some(format!("links are not followed through more than {} jobs in a row", JobOrigins::MAX_MESSAGES));
-    }
     let spans = counted(Some(side.unplaced.found).filter(|spans| *spans > 0)? as u64, "span");
     if rule.by.is_empty() {
         return Some(format!("a time, a commit or other data is missing in {spans}; narrow the condition"));
@@ -163,6 +175,7 @@ fn describe(rule: &KeyedRule<'_>, trouble: Trouble) -> String {
     let partner = rule.partner_name();
     match (trouble, rule.demand) {
         (Trouble::Unordered, _) => "the clocks can't tell the order".to_owned(),
+        (Trouble::Unassigned, _) => "it depends on which spans belong together".to_owned(),
         (Trouble::Early, _) => format!("a {subject} has no {partner}, which may have run before the recording began"),
         (Trouble::Pending, Demand::LeadsTo { within_ns: None, .. }) => {
             format!("a {partner} may still follow; set a deadline with `within`")

@@ -2,19 +2,18 @@
 
 use super::earlier_names::InnerNames;
 use crate::plan::Plan;
-use causet_gate::Evidence;
 use causet_gate::complete::{self, IncompleteTraces};
 use causet_gate::config::Incomplete;
 use causet_gate::judge::{Observed, SyntaxError};
+use causet_gate::{Evidence, RecordedTimes};
 use causet_traces::calls::Family;
 use causet_traces::causal::CausalGraph;
-use causet_traces::causal::lags::ClockCorrections;
 use causet_traces::store::SpanStore;
 
 #[derive(Default)]
 pub(super) struct Observations {
     /// Known before the first group is added.
-    pub clocks: ClockCorrections,
+    pub times: RecordedTimes,
     pub incomplete: IncompleteTraces,
     /// The requests that failed below a root without a status.
     pub hidden_failures: usize,
@@ -38,11 +37,10 @@ impl Observations {
             family.requests(store).filter(|root| !root.has_failed() && family.has_failed_request(*root)).count();
 
         let counts_missing = plan.loaded.config.traces.incomplete == Incomplete::Fail;
-        let missing = complete::missing_parents(store, family);
         let order = std::cell::LazyCell::new(|| CausalGraph::new(store));
         let routes = plan.loaded.config.spans.routes();
-        let missing = counts_missing.then_some(&missing[..]);
-        let subject = Observed { store, family, graph: &order, missing, routes, clocks: &self.clocks };
+        let missing = counts_missing.then(|| complete::missing_parents(store, family));
+        let subject = Observed { store, family, graph: &order, missing, routes, times: &self.times };
         for (at, planned) in plan.expectations.iter().enumerate() {
             match (self.evidence.get_mut(at), planned.that.evidence(&subject)) {
                 (None, first) => self.evidence.push(first),

@@ -17,7 +17,7 @@ use causet_analyses::compare::structure::TestRuns;
 use causet_formats::json_value;
 use causet_gate::config::Incomplete;
 use causet_gate::judge::Evaluation;
-use causet_gate::{self as gate, Results, baseline};
+use causet_gate::{self as gate, RecordedTimes, Results, TimeEvidence, baseline};
 use causet_races::RecordedRequests;
 use causet_report::outcome::detail_with_timeline;
 use causet_report::outcome::{
@@ -26,7 +26,6 @@ use causet_report::outcome::{
 use causet_traces::calls::Family;
 use causet_traces::calls::undecided::is_outcome_key;
 use causet_traces::causal::CausalOutline;
-use causet_traces::causal::lags::{ClockCorrections, OffsetEvidence};
 use causet_traces::extract;
 use causet_traces::store::SpanStore;
 use std::borrow::Cow;
@@ -49,14 +48,14 @@ impl Run<'_> {
             requires_complete_traces: plan.loaded.config.traces.incomplete == Incomplete::Fail,
         };
 
-        let clocks = match self.clock_corrections(data) {
-            Ok(clocks) => clocks,
+        let times = match self.recorded_times(data) {
+            Ok(times) => times,
             Err(message) => return self.report.errors.push(spill_error(message)),
         };
 
         let mut survey = Survey::default();
         let mut paths = RoutedPaths::default();
-        let mut observations = Observations { clocks, ..Observations::default() };
+        let mut observations = Observations { times, ..Observations::default() };
         let (mut overview, mut repairs, mut shown) = (None, Vec::new(), None);
         let mut structure = self.structure_check();
         let mut unseen = BlindSpots::default();
@@ -172,12 +171,12 @@ impl Run<'_> {
     }
 
     /// Any trace may prove an offset that changes the duration of any other, so this takes a pass of its own.
-    fn clock_corrections(&self, data: &Data) -> Result<ClockCorrections, String> {
+    fn recorded_times(&self, data: &Data) -> Result<RecordedTimes, String> {
         if !self.plan.expectations.iter().any(|planned| planned.that.needs_clocks()) {
-            return Ok(ClockCorrections::default());
+            return Ok(RecordedTimes::default());
         }
 
-        let mut evidence = OffsetEvidence::default();
+        let mut evidence = TimeEvidence::default();
         let mut add = |spans: &SpanStore| {
             let repaired = spans.repaired();
             evidence.add(&repaired.store, &Family::new(&repaired.store));
@@ -186,7 +185,7 @@ impl Run<'_> {
             Some(partitions) => partitions.preview((self.inputs, self.context), add)?,
             None => add(&data.spans),
         }
-        Ok(evidence.corrections())
+        Ok(evidence.finish())
     }
 
     /// Checks the operations in the traces. `incomplete` does not apply to them: a lost operation changes a verdict.

@@ -12,7 +12,6 @@ use causet_formats::input::{self, InputPlace};
 use causet_formats::traces::otlp::logs_index::IndexedLogs;
 use causet_formats::traces::parquet::{IndexedFile, TraceSearch, WantedTraces};
 use causet_report::units::show_count;
-use causet_traces::calls::JobOrigins;
 use causet_traces::store::{SpanLogs, SpanStore, StoreBuilder, Synopsis, trace_key};
 use foldhash::HashSet;
 use std::collections::BTreeSet;
@@ -21,6 +20,9 @@ use std::io::Read;
 use std::ops::Range;
 use std::path::{Path, PathBuf};
 use std::sync::Arc;
+
+/// Each further job that a page shows below a trace takes another search of the files.
+const MAX_SHOWN_JOBS_IN_A_ROW: usize = 32;
 
 /// The sizes at which reading changes its method.
 #[derive(Clone, Copy, Debug)]
@@ -361,7 +363,7 @@ impl Catalog {
         mut keys: HashSet<u64>,
         (inputs, scale, context): (&Inputs, Scale, &Context),
     ) -> Data {
-        for _ in 0..JobOrigins::MAX_MESSAGES {
+        for _ in 0..MAX_SHOWN_JOBS_IN_A_ROW {
             let own: Vec<bool> = data.spans.iter().map(|span| selected.contains(&trace_key(span.trace_id()))).collect();
             let Some(is_shown) = with_linked_jobs(&data.spans, &own) else { break };
 

@@ -74,7 +74,7 @@ impl Survey {
 
         match policy.purpose {
             Purpose::Analyze => survey.leaked_contexts.extend(leaked_contexts(store, family)),
-            Purpose::Gate => survey.missing_spans = missing_parents(store, family).len() as u64,
+            Purpose::Gate => survey.missing_spans = missing_parents(store, family) as u64,
             Purpose::Diff => return survey,
         }
         if policy.has_verdict() {

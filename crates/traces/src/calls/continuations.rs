@@ -15,7 +15,6 @@
 //!
 //! Only recorded links count for jobs, and no ids of messages, because partitions keep only linked traces together.
 
-use super::call::FAR;
 use super::{Call, Family};
 use crate::store::{Lists, SpanKind, SpanStore, StoredSpan};
 use crate::units::counted;
@@ -42,22 +41,31 @@ pub struct Continuations {
     jobs: Lists<u32>,
     /// The jobs and roots where the root stands in for a lost sender. It does not show when the message was sent.
     stand_ins: HashSet<(u32, u32)>,
-    /// The links of handlers that can't be followed.
-    dangling_links: u64,
+    /// By job.
+    lost_links: HashMap<u32, LostLinks>,
 }
 
-/// The spans whose messages led to a job, directly or through other jobs.
-#[derive(Default)]
-#[doc(hidden)]
-pub struct JobOrigins {
-    pub senders: Vec<u32>,
-    /// Whether there are more, beyond [`JobOrigins::MAX_MESSAGES`].
-    pub is_cut: bool,
+/// The links of handlers that can't be followed, by their reasons.
+#[derive(Clone, Copy, Debug, Default, Serialize, Deserialize)]
+pub(super) struct LostLinks {
+    /// The exporter has counted them instead.
+    pub dropped: u64,
+    /// Their ids are zero, because the message had no context.
+    pub without_context: u64,
+    /// Their traces are not in the input.
+    pub to_missing_spans: u64,
 }
 
-impl JobOrigins {
-    /// The longest chain that is followed. A job that always schedules itself again would otherwise take quadratic time.
-    pub const MAX_MESSAGES: usize = FAR;
+impl LostLinks {
+    pub(super) fn count(self) -> u64 {
+        self.dropped + self.without_context + self.to_missing_spans
+    }
+
+    fn add(&mut self, other: Self) {
+        self.dropped += other.dropped;
+        self.without_context += other.without_context;
+        self.to_missing_spans += other.to_missing_spans;
+    }
 }
 
 impl Family {
@@ -65,6 +73,11 @@ impl Family {
     #[doc(hidden)]
     pub fn continuations(&self, store: &SpanStore) -> Option<&Continuations> {
         self.continuations.get_or_init(|| Continuations::new(store, self).map(Box::new)).as_deref()
+    }
+
+    /// Whether a span handles a message that it links to, even if that link is lost.
+    pub(super) fn is_linked_job(&self, span: StoredSpan<'_>) -> bool {
+        self.continuations(span.store()).is_some_and(|jobs| jobs.is_handler(span.index()))
     }
 
     /// The messages that handlers link to.
@@ -93,40 +106,38 @@ impl Family {
 
 impl Continuations {
     fn new(store: &SpanStore, family: &Family) -> Option<Self> {
-        if !store.has_links() {
+        if !store.has_links() && !store.has_dropped_links() {
             return None;
         }
 
         let mut job_of = vec![NO_JOB; store.len()];
         let mut messages = Vec::new();
         let mut stand_ins = HashSet::default();
-        let mut dangling_links = 0;
+        let mut lost_links = HashMap::default();
         let roots = LazyCell::new(|| roots_by_trace_id(store, family));
-        for span in store.iter().filter(|span| span.links().len() > 0) {
+        for span in store.iter().filter(|span| span.links().len() > 0 || dropped_links(*span) > 0) {
             let job = span.index() as u32;
             let parent = family.upwards(span).nth(1).filter(|parent| is_sending_parent(*parent, span));
-            let linked = family.linked(span);
-            let mut dangling = if takes_messages(family, span) { span.links().len() - linked.len() } else { 0 };
+            let mut senders = linked_senders(family, span, parent.is_some());
 
-            let known = messages.len();
-            let senders = linked.filter(|linked| is_sender(family, *linked, span, parent.is_some()));
-            messages.extend(senders.map(|sender| (job, sender.index() as u32)));
-            if dangling > 0 {
+            let mut lost = lost_links_of(family, span);
+            if lost.to_missing_spans > 0 {
                 for root in roots_of_lost_spans(family, span, &roots) {
                     if is_sender(family, root, span, parent.is_some()) {
+                        lost.to_missing_spans = lost.to_missing_spans.saturating_sub(1);
                         stand_ins.insert((job, root.index() as u32));
-                        messages.push((job, root.index() as u32));
-                        dangling = dangling.saturating_sub(1);
+                        senders.push(root);
                     }
                 }
             }
-            if messages.len() > known || dangling > 0 {
-                messages.extend(parent.map(|parent| (job, parent.index() as u32)));
+
+            if !senders.is_empty() || lost.count() > 0 {
+                messages.extend(senders.into_iter().chain(parent).map(|sender| (job, sender.index() as u32)));
                 job_of[span.index()] = job;
-                dangling_links += dangling as u64;
+                lost_links.extend((lost.count() > 0).then_some((job, lost)));
             }
         }
-        if messages.is_empty() && dangling_links == 0 {
+        if messages.is_empty() && lost_links.is_empty() {
             return None;
         }
         messages.sort_unstable();
@@ -148,7 +159,7 @@ impl Continuations {
             jobs: Lists::new(store.len(), messages.iter().map(|&(job, sender)| (sender, job))),
             job_of,
             stand_ins,
-            dangling_links,
+            lost_links,
         })
     }
 
@@ -157,6 +168,18 @@ impl Continuations {
         let job = handler.index() as u32;
         let recorded = self.senders(job).iter().filter(move |sender| !self.stand_ins.contains(&(job, **sender)));
         recorded.map(move |sender| Call { caller: handler.store().span(*sender as usize), callee: handler })
+    }
+
+    pub(super) fn is_handler(&self, span: usize) -> bool {
+        self.job_of[span] as usize == span
+    }
+
+    pub(super) fn is_stand_in(&self, job: usize, sender: usize) -> bool {
+        self.stand_ins.contains(&(job as u32, sender as u32))
+    }
+
+    pub(super) fn lost_links(&self, job: usize) -> LostLinks {
+        self.lost_links.get(&(job as u32)).copied().unwrap_or_default()
     }
 
     /// The job that a span belongs to.
@@ -188,23 +211,6 @@ impl Continuations {
             Some(job)
         })
     }
-
-    /// The senders that led to a job. Jobs in `seen` are skipped, and the others are added to it.
-    pub fn preceding(&self, job: u32, max_messages: usize, seen: &mut HashSet<u32>) -> JobOrigins {
-        let mut origins = JobOrigins::default();
-        let mut jobs = Vec::from_iter(seen.insert(job).then_some(job));
-        for _ in 0..max_messages {
-            if jobs.is_empty() {
-                break;
-            }
-            let known = origins.senders.len();
-            origins.senders.extend(jobs.iter().flat_map(|job| self.senders(*job)));
-            let earlier = origins.senders[known..].iter().filter_map(|sender| self.job_of(*sender));
-            jobs = earlier.filter(|job| seen.insert(*job)).collect();
-        }
-        origins.is_cut = jobs.iter().any(|job| !self.senders(*job).is_empty());
-        origins
-    }
 }
 
 fn roots_by_trace_id<'a>(store: &'a SpanStore, family: &Family) -> HashMap<u128, StoredSpan<'a>> {
@@ -223,6 +229,38 @@ fn roots_of_lost_spans<'a>(
     others.filter_map(|trace_id| roots.get(&trace_id).copied()).collect()
 }
 
+fn dropped_links(span: StoredSpan<'_>) -> u64 {
+    let [.., links] = span.dropped();
+    links.into()
+}
+
+fn lost_links_of(family: &Family, span: StoredSpan<'_>) -> LostLinks {
+    if !takes_messages(family, span) {
+        return LostLinks::default();
+    }
+
+    let without_context = span.links().filter(|link| !link.has_context()).count();
+    let to_missing_spans = span.links().len().saturating_sub(without_context + family.linked(span).len());
+    LostLinks {
+        dropped: dropped_links(span),
+        without_context: without_context as u64,
+        to_missing_spans: to_missing_spans as u64,
+    }
+}
+
+/// A job may send a message with its own context. But beside a link to a producer, one to a consumer names an earlier
+/// attempt, or the receive.
+fn linked_senders<'a>(family: &Family, handler: StoredSpan<'a>, has_sending_parent: bool) -> Vec<StoredSpan<'a>> {
+    let mut senders = Vec::from_iter(family.linked(handler));
+    senders.retain(|linked| is_sender(family, *linked, handler, has_sending_parent));
+
+    let parent = family.parent(handler.index());
+    let has_direct_sender = senders.iter().any(|sender| !takes_messages(family, *sender));
+    senders
+        .retain(|sender| !(takes_messages(family, *sender) && (has_direct_sender || parent == Some(sender.index()))));
+    senders
+}
+
 fn takes_messages(family: &Family, span: StoredSpan<'_>) -> bool {
     span.kind() == SpanKind::Consumer || family.is_receive(span)
 }
@@ -232,14 +270,13 @@ fn is_sending_parent(parent: StoredSpan<'_>, span: StoredSpan<'_>) -> bool {
     parent.kind() == SpanKind::Producer || parent.process_id() != span.process_id()
 }
 
-/// Some libraries send messages in client spans. But a consumer whose parent is the sender links to its own surroundings, and
-/// a link to a receive names no message.
+/// Some libraries send messages in client spans. But a consumer whose parent is the sender links to its own surroundings.
 fn is_sender(family: &Family, linked: StoredSpan<'_>, handler: StoredSpan<'_>, has_sending_parent: bool) -> bool {
     match linked.kind() {
         // The client spans that send or settle a batch link to its messages too.
         SpanKind::Producer if handler.kind() == SpanKind::Client => family.is_receive(handler),
         SpanKind::Producer => handler.kind() != SpanKind::Producer,
-        _ => handler.kind() == SpanKind::Consumer && !has_sending_parent && !takes_messages(family, linked),
+        _ => handler.kind() == SpanKind::Consumer && !has_sending_parent && linked.index() != handler.index(),
     }
 }
 
@@ -247,7 +284,7 @@ fn is_sender(family: &Family, linked: StoredSpan<'_>, handler: StoredSpan<'_>, h
 #[derive(Clone, Copy, Debug, Default, Serialize, Deserialize)]
 #[doc(hidden)]
 pub struct LooseEnds {
-    dangling_links: u64,
+    lost_links: LostLinks,
     unhandled_messages: u64,
     has_links: bool,
 }
@@ -279,16 +316,14 @@ impl LooseEnds {
         };
         let unhandled = of_kind(SpanKind::Producer).filter(|sender| !sender.has_failed() && !is_continued(*sender));
 
-        Self {
-            dangling_links: jobs.map_or(0, |all| all.dangling_links),
-            unhandled_messages: unhandled.count() as u64,
-            has_links: jobs.is_some(),
-        }
+        let mut lost_links = LostLinks::default();
+        jobs.iter().flat_map(|all| all.lost_links.values()).for_each(|lost| lost_links.add(*lost));
+        Self { lost_links, unhandled_messages: unhandled.count() as u64, has_links: jobs.is_some() }
     }
 
     /// Adds the counts of other traces.
     pub fn merge(&mut self, other: Self) {
-        self.dangling_links += other.dangling_links;
+        self.lost_links.add(other.lost_links);
         self.unhandled_messages += other.unhandled_messages;
         self.has_links |= other.has_links;
     }
@@ -304,8 +339,15 @@ impl LooseEnds {
         if self.unhandled_messages > 0 {
             parts.push(format!("{} without a recorded consumer", counted(self.unhandled_messages, "message")));
         }
-        if self.dangling_links > 0 {
-            parts.push(format!("{} to a message that is not in the input", counted(self.dangling_links, "link")));
+        let LostLinks { dropped, without_context, to_missing_spans } = self.lost_links;
+        for (count, reason) in [
+            (to_missing_spans, "to a message that is not in the input"),
+            (without_context, "without a context"),
+            (dropped, "that the exporter dropped"),
+        ] {
+            if count > 0 {
+                parts.push(format!("{} {reason}", counted(count, "link")));
+            }
         }
         (!parts.is_empty()).then(|| format!("not followed: {}", parts.join(", and ")))
     }

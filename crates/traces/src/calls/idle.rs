@@ -135,7 +135,7 @@ impl Family {
 }
 
 /// Whether the child of a receive handles what was received: it is a consumer, or runs mostly after the receive.
-fn is_handling(receive: StoredSpan<'_>, child: StoredSpan<'_>) -> bool {
+pub(super) fn is_handling(receive: StoredSpan<'_>, child: StoredSpan<'_>) -> bool {
     child.kind() == SpanKind::Consumer
         || child.process_id() == receive.process_id() && child.start() + child.duration() / 2 > receive.end()
 }
@@ -181,7 +181,8 @@ impl Receives {
             _ => None,
         };
         let is_blocking = |word: &str| BLOCKING.iter().any(|command| command.eq_ignore_ascii_case(word));
-        let is_receive = |word: &str| ["receive", "poll", "pull"].iter().any(|name| name.eq_ignore_ascii_case(word));
+        let is_receive =
+            |word: &str| ["receive", "recv", "poll", "pull"].iter().any(|name| name.eq_ignore_ascii_case(word));
         let words = || span.name_text().split(|letter: char| !letter.is_ascii_alphanumeric());
         let is_messaging = || span.kind() == SpanKind::Consumer || self.systems.iter().any(|key| text(key).is_some());
         match self.messaging.iter().find_map(text) {

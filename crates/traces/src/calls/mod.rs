@@ -1,7 +1,8 @@
 //! What the spans of traces mean. The overview, the detectors, `diff`, root causes, `query` and the gate all use these
 //! definitions:
 //!
-//! - A *request* is one trace. It has the duration of its root span, and the outcome of its topmost call.
+//! - A *request* is a trace with the jobs that it causes (`forest`). It has the duration of its root span, and the outcome of its
+//!   topmost call.
 //! - An *operation* is the spans of one service with one name. Comparisons also separate statements, routes and tasks
 //!   (`work.rs`), and peers by their address or service (`identity.rs`).
 //! - A *call* is a span whose parent belongs to another process. It takes as long as its client span, and fails if either
@@ -11,7 +12,8 @@
 //! - A call was *answered* if its caller got the reply of that server, even an error response (`replies.rs`).
 //! - A span is *awaited* by its parent, by an ancestor, by the spans that share it, or by nobody (`waiters`). A *gap* is a wait during
 //!   which no span of the trace runs (`gaps.rs`).
-//! - A *job* continues the work of a message in a linked trace (`continuations.rs`).
+//! - A *job* handles a message, also in a linked trace (`continuations.rs`). A span that only receives or settles messages is no job
+//!   (`transport.rs`).
 //! - Spans inside a process are transparent (`reduction.rs`). Each failure, and each stretch of a request's time, belongs to
 //!   one of the others (`account.rs`).
 //!
@@ -29,6 +31,7 @@ mod devices;
 mod ends;
 mod failure;
 mod family;
+mod forest;
 mod gaps;
 mod identity;
 mod idle;
@@ -48,6 +51,7 @@ mod service_graph;
 mod shared_errors;
 mod table;
 mod timeouts;
+mod transport;
 #[doc(hidden)]
 pub mod undecided;
 mod waiters;
@@ -68,7 +72,7 @@ pub use call::Call;
 #[doc(hidden)]
 pub use causet_report::stacks::raised_at;
 #[doc(hidden)]
-pub use continuations::{Continuations, JobOrigins, LooseEnds};
+pub use continuations::LooseEnds;
 pub use conventions::Peers;
 #[doc(hidden)]
 pub use conventions::remote_address;
@@ -77,6 +81,8 @@ pub use deliveries::Attempt;
 #[doc(hidden)]
 pub use devices::Devices;
 pub use failure::Failures;
+#[doc(hidden)]
+pub use forest::{Entries, EntryKind, RequestForest, RequestTree, TreeOrigin};
 pub(crate) use gaps::Gaps;
 #[doc(hidden)]
 pub use gaps::{Gap, Stretch};
@@ -129,7 +135,9 @@ pub struct Family {
     waiters: Option<Box<waiters::Waiters>>,
     by_waits: OnceLock<Option<Box<Self>>>,
     links: Arc<OnceLock<links::Links>>,
-    continuations: OnceLock<Option<Box<Continuations>>>,
+    continuations: OnceLock<Option<Box<continuations::Continuations>>>,
+    forest: OnceLock<Box<RequestForest>>,
+    transport: OnceLock<FixedBitSet>,
     receives: OnceLock<FixedBitSet>,
     replies: Arc<replies::Replies>,
     deliveries: OnceLock<deliveries::Deliveries>,

@@ -199,13 +199,6 @@ impl Family {
         roots.map(|root| (root, self.account(store).busy(root))).collect()
     }
 
-    /// By trace: whether it serves a call or a message. If some do, the others may be polls or other background work.
-    #[doc(hidden)]
-    pub fn serving_traces(&self, store: &SpanStore) -> Vec<bool> {
-        let serves = |&span: &u32| matches!(store.span(span as usize).kind(), SpanKind::Server | SpanKind::Consumer);
-        self.by_trace().iter().map(|spans| spans.iter().any(serves)).collect()
-    }
-
     /// Whether a request enters a service with this span.
     #[doc(hidden)]
     pub fn is_entry(&self, span: StoredSpan<'_>) -> bool {

@@ -10,15 +10,12 @@
 //! [`SpanTimes`] reads moments and [`ClockEvidence`] from a store. Both outlive it, and the evidence of several stores merges.
 //! The resulting [`ClockOrder`] compares moments of any traces.
 
+use super::chains::{Leads, chained, tighten, unchained_errors};
 use super::resolution::{MILLISECOND, Resolutions};
 use crate::calls::{Call, Family, Reply};
 use crate::store::{ClockId, SpanKind, SpanStore, StoredSpan, Sym};
 use foldhash::HashMap;
-use std::collections::{BTreeMap, BTreeSet};
 use std::time::Duration;
-
-/// Chains of calls take cubic time, so with more clocks only direct calls bound an offset.
-const MAX_CHAINED_CLOCKS: usize = 256;
 
 /// Beyond any difference of two timestamps.
 const UNBOUNDED: i128 = 1 << 80;
@@ -201,14 +198,6 @@ pub(super) fn answered_client<'a>(server: StoredSpan<'a>, family: &Family) -> Op
     family.answered_client(server).filter(|_| server.kind() == SpanKind::Server)
 }
 
-/// By two clocks: how far the second is ahead of the first, at most.
-pub(super) type Leads = BTreeMap<(ClockId, ClockId), i128>;
-
-pub(super) fn tighten(leads: &mut Leads, clocks: (ClockId, ClockId), lead: i128) {
-    let known = leads.entry(clocks).or_insert(lead);
-    *known = lead.min(*known);
-}
-
 /// What some traces show about the offsets of clocks.
 #[derive(Clone, Debug, Default)]
 #[doc(hidden)]
@@ -273,35 +262,13 @@ impl ClockEvidence {
 
         ClockOrder {
             presuming,
+            unchained: unchained_errors(&tightest),
             leads: tightest.into_iter().collect(),
             hosts: self.hosts.clone(),
             unsteady,
             uncertainty: uncertainty.map(|declared| declared.as_nanos() as i128),
         }
     }
-}
-
-/// The tightest bounds along chains of calls (Floyd–Warshall); the direct ones if there are too many clocks.
-pub(super) fn chained(leads: &Leads) -> Leads {
-    let clocks: BTreeSet<ClockId> = leads.keys().flat_map(|&(from, to)| [from, to]).collect();
-    let count = clocks.len();
-    if count > MAX_CHAINED_CLOCKS {
-        return leads.clone();
-    }
-
-    let pairs: Vec<_> = clocks.iter().flat_map(|&from| clocks.iter().map(move |&to| (from, to))).collect();
-    let mut matrix: Vec<Option<i128>> = pairs.iter().map(|pair| leads.get(pair).copied()).collect();
-    for via in 0..count {
-        for from in 0..count {
-            let Some(first) = matrix[from * count + via] else { continue };
-            for to in 0..count {
-                let Some(lead) = matrix[via * count + to].map(|second| first.saturating_add(second)) else { continue };
-                let known = matrix[from * count + to].get_or_insert(lead);
-                *known = lead.min(*known);
-            }
-        }
-    }
-    pairs.into_iter().zip(matrix).filter_map(|(pair, lead)| Some((pair, lead?))).collect()
 }
 
 /// Compares moments in O(1). The default knows nothing about offsets.
@@ -312,6 +279,8 @@ pub struct ClockOrder {
     hosts: HashMap<ClockId, ClockId>,
     /// The clocks without a constant offset, each with the largest one that was seen.
     unsteady: HashMap<ClockId, i128>,
+    /// See [`unchained_errors`].
+    unchained: HashMap<ClockId, i128>,
     uncertainty: Option<i128>,
     /// The order if the presumed replies arrived.
     presuming: Option<Box<Self>>,
@@ -351,10 +320,13 @@ impl ClockOrder {
         };
         let share_host = self.hosts.get(&from).is_some_and(|host| self.hosts.get(&to) == Some(host));
         let Some(declared) = self.uncertainty.or(share_host.then_some(0)) else {
-            return Offset {
-                certain: measured,
-                assumed: if measured.may_be_zero() { Elapsed::ZERO } else { measured },
+            let assumed = if !measured.may_be_zero() {
+                measured
+            } else {
+                let error = self.unchained.get(&from).min(self.unchained.get(&to)).copied().unwrap_or(0);
+                Elapsed { least: measured.least.max(-error), most: measured.most.min(error) }
             };
+            return Offset { certain: measured, assumed };
         };
 
         // A measurement overrules a declaration that it contradicts.
@@ -365,11 +337,6 @@ impl ClockOrder {
 
     pub(super) fn assumed_offset(&self, from: ClockId, to: ClockId) -> Elapsed {
         self.offset(from, to).assumed
-    }
-
-    /// The pairs of clocks that are known to differ, in no particular order.
-    pub(super) fn differing_clocks(&self) -> impl Iterator<Item = (ClockId, ClockId)> {
-        self.leads.iter().filter(|(_, lead)| **lead < 0).map(|(clocks, _)| *clocks)
     }
 
     /// Whether an offset could make up most of a constant wait of messages between two clocks.

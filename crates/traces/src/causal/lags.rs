@@ -7,10 +7,11 @@
 //! Messages can also refute what calls show. If one call has the worker 8 s ahead, but a job ends 20 ms after its message, that
 //! clock was set in between, and the offset excuses no late job.
 
-use super::before::{ClockEvidence, ClockOrder, Elapsed, Leads, Moment, SpanTimes, chained, tighten};
+use super::before::{ClockEvidence, ClockOrder, Elapsed, Moment, SpanTimes};
+use super::chains::{Leads, chained, tighten, unchained_errors};
 use crate::calls::{Call, Family};
 use crate::store::{ClockId, SpanStore};
-use foldhash::{HashMap, HashSet};
+use foldhash::HashMap;
 
 /// What some calls and messages show about the offsets of clocks.
 #[derive(Clone, Debug, Default)]
@@ -51,7 +52,7 @@ impl LagEvidence {
 
         let mut leads = if is_unsteady { self.0.clone() } else { tightest };
         leads.retain(|_, lead| *lead < 0);
-        ClockLags { bounds, leads, is_unsteady }
+        ClockLags { bounds, leads, is_unsteady, unchained: unchained_errors(&direct) }
     }
 }
 
@@ -70,6 +71,8 @@ pub struct ClockLags {
     leads: Leads,
     /// Whether no constant offsets fit, so that a lag may not apply to every span.
     is_unsteady: bool,
+    /// See [`unchained_errors`].
+    unchained: HashMap<ClockId, i128>,
 }
 
 impl ClockLags {
@@ -85,6 +88,11 @@ impl ClockLags {
 
     /// How far the clock `to` is ahead of `from`, if the calls alone show `offset`.
     fn offset(&self, mut offset: Elapsed, from: ClockId, to: ClockId) -> Elapsed {
+        if let Some(&error) = self.unchained.get(&from).min(self.unchained.get(&to)).filter(|_| from != to) {
+            offset.least = offset.least.min(-error);
+            offset.most = offset.most.max(error);
+        }
+
         if let Some(&most) = self.bounds.get(&(from, to)) {
             offset.least = offset.least.min(most);
         }
@@ -124,30 +132,44 @@ impl OffsetEvidence {
         self.lags.merge(LagEvidence::of(store, family, &times));
     }
 
-    /// The least corrections that explain all of it.
-    pub fn corrections(&self) -> ClockCorrections {
-        let (order, lags) = (self.calls.order(None), self.lags.lags(&self.calls));
-        let mut corrections = ClockCorrections::default();
+    /// The offsets that all of it allows.
+    pub fn offsets(self) -> ProvenOffsets {
+        ProvenOffsets { order: self.calls.order(None), lags: self.lags.lags(&self.calls), calls: self.calls }
+    }
+}
 
-        let direct = self.calls.leads().iter().filter(|(_, lead)| **lead < 0).map(|(clocks, _)| *clocks);
-        for (one, other) in order.differing_clocks().chain(direct).chain(lags.leads.keys().copied()) {
-            for (reference, clock) in [(one, other), (other, one)] {
-                let by_calls = self.drift(reference, clock).unwrap_or_else(|| order.assumed_offset(reference, clock));
-                let possible = lags.offset(by_calls, reference, clock);
-                let mut lead = possible.least.max(0).min(possible.most);
-                // A lag may hide a late job even if it does not apply to every span.
-                if let Some(&most) = lags.leads.get(&(reference, clock)) {
-                    lead = lead.min(most);
-                }
+/// How far one clock is ahead of another, in nanoseconds.
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
+#[doc(hidden)]
+pub struct ClockLead {
+    pub least: i128,
+    /// The one with the least correction, for reports.
+    pub likely: i128,
+    pub most: i128,
+}
 
-                let correction = i64::try_from(-lead).unwrap_or(0);
-                if correction != 0 {
-                    corrections.nanos.insert((reference, clock), correction);
-                    corrections.corrected.insert(clock);
-                }
-            }
+/// The offsets between the clocks of a whole recording. Two clocks agree unless they are known to differ.
+#[derive(Default)]
+#[doc(hidden)]
+pub struct ProvenOffsets {
+    pub order: ClockOrder,
+    lags: ClockLags,
+    calls: ClockEvidence,
+}
+
+impl ProvenOffsets {
+    /// How far `clock` is ahead of `reference`.
+    pub fn lead(&self, reference: ClockId, clock: ClockId) -> ClockLead {
+        if reference == clock {
+            return ClockLead::default();
         }
-        corrections
+
+        let by_calls = self.drift(reference, clock).unwrap_or_else(|| self.order.assumed_offset(reference, clock));
+        let Elapsed { least, most } = self.lags.offset(by_calls, reference, clock);
+
+        // A lag may hide a late job even if it does not apply to every span.
+        let lag = self.lags.leads.get(&(reference, clock)).copied().unwrap_or(most);
+        ClockLead { least, likely: least.max(0).min(most).min(lag), most }
     }
 
     /// If no constant fits the calls between two clocks: the offsets that `to` has passed through.
@@ -155,26 +177,5 @@ impl OffsetEvidence {
         let leads = self.calls.leads();
         let (least, most) = (*leads.get(&(from, to))?, -*leads.get(&(to, from))?);
         (least < most).then_some(Elapsed { least, most })
-    }
-}
-
-/// What the times of one clock provably need to be read by another.
-#[derive(Default)]
-#[doc(hidden)]
-pub struct ClockCorrections {
-    /// By reference and clock; none is zero.
-    nanos: HashMap<(ClockId, ClockId), i64>,
-    corrected: HashSet<ClockId>,
-}
-
-impl ClockCorrections {
-    /// Whether a clock needs a correction for any reference.
-    pub fn is_corrected(&self, clock: ClockId) -> bool {
-        self.corrected.contains(&clock)
-    }
-
-    /// The nanoseconds to add to a time of `clock`.
-    pub fn of(&self, clock: ClockId, reference: ClockId) -> i64 {
-        self.nanos.get(&(reference, clock)).copied().unwrap_or(0)
     }
 }

@@ -17,6 +17,7 @@
 
 #[doc(hidden)]
 pub mod before;
+mod chains;
 mod clocks;
 mod compare;
 pub(super) mod diagnose;

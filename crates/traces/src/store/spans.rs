@@ -300,6 +300,11 @@ impl SpanStore {
         !self.links.is_empty()
     }
 
+    /// Whether an exporter has dropped a link of any span.
+    pub(crate) fn has_dropped_links(&self) -> bool {
+        self.spans.dropped.iter().any(|(_, [.., links])| *links > 0)
+    }
+
     /// All strings.
     pub fn strings(&self) -> &Strings {
         &self.strings

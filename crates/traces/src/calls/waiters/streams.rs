@@ -13,16 +13,15 @@ impl Family {
         self.streams.get_or_init(|| ends(span.store(), self)).contains(span.index())
     }
 
-    /// The roots of the requests that somebody waits for: no background streams, no polls of idle workers, and not the
+    /// The roots of the requests that somebody waits for: no background streams, and not the
     /// span that covers the life of a process in a run of Causet's own.
     #[doc(hidden)]
     pub fn awaited_requests<'a>(&self, store: &'a SpanStore) -> impl Iterator<Item = StoredSpan<'a>> {
-        let polls = self.idle_polls(store);
         let is_lifetime = |root: StoredSpan<'_>| {
             root.name_text() == "incarnation"
                 && store.process_identities()[root.process_id().index()].incarnation.is_some()
         };
-        self.requests(store).filter(move |root| !polls[root.trace()] && !self.is_stream(*root) && !is_lifetime(*root))
+        self.forest(store).recorded_roots(self, store).filter(move |root| !self.is_stream(*root) && !is_lifetime(*root))
     }
 }
 
