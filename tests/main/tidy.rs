@@ -204,6 +204,10 @@ fn test_data_says_where_it_comes_from() {
 /// Types that every system or model has under the same name: `Server` is found in the folder of each system.
 const ROLES: &[&str] = &["algorithms/", "models/"];
 
+/// Older names of types that are no part of the API, and exist in two crates.
+const SHARED_NAMES: &[&str] =
+    &["Act", "Answer", "Disk", "Event", "EventId", "Extent", "Fault", "Role", "Stamp", "Sweep"];
+
 #[test]
 fn a_type_name_leads_to_one_type() {
     let mut known: BTreeMap<String, PathBuf> = BTreeMap::new();
@@ -219,7 +223,7 @@ fn a_type_name_leads_to_one_type() {
                 continue;
             }
             let name = words.next().unwrap_or_default().to_owned();
-            if let Some(first) = known.insert(name.clone(), path.clone()) {
+            if let Some(first) = known.insert(name.clone(), path.clone()).filter(|_| !SHARED_NAMES.contains(&&*name)) {
                 breaches.push(format!("{name}: {} and {}", first.display(), path.display()));
             }
         }

@@ -1,7 +1,5 @@
 //! `history.jsonl` and `faults.json` of a run. Their times are nanoseconds since its start.
 
-use super::inventory::NodesFolder;
-use super::out_folder::{NODES_FOLDER, OutFolder};
 use super::recorded::Recorded;
 use crate::formats::input::again;
 use crate::formats::json_text;
@@ -9,7 +7,7 @@ use crate::node::Response;
 use crate::outcome::{FaultWindow, Unknown};
 use serde::{Deserialize, Serialize};
 use serde_json::json;
-use std::fs::{self, File, TryLockError};
+use std::fs::{self, File};
 use std::io::{self, BufWriter, Write};
 use std::path::Path;
 
@@ -29,7 +27,6 @@ pub const SCRIPT_FILE: &str = "exhaustive.txt";
 pub const PAGE_FILE: &str = "report.html";
 /// The spans of the recorder, in the store of `gate --run`.
 pub const RECORDER_FILE: &str = "recorder.jsonl";
-const LOCK_FILE: &str = ".lock";
 
 /// `faults.json`: what was tested, what it should guarantee, and when faults were active.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
@@ -100,41 +97,6 @@ impl RunManifest {
     pub fn write(&self, folder: &Path) -> io::Result<()> {
         fs::write(folder.join(MANIFEST_FILE), serde_json::to_string_pretty(self)? + "\n")
     }
-}
-
-/// The folder of a run, which other runs can't use until this is dropped.
-#[derive(Debug)]
-pub struct RunClaim {
-    folder: OutFolder,
-    _lock: File,
-}
-
-/// Creates the folder of a run.
-pub(super) fn claim(folder: &Path) -> io::Result<RunClaim> {
-    let names = [NODES_FOLDER, HISTORY_FILE, TRACES_FILE, MANIFEST_FILE];
-    let path = folder.join(LOCK_FILE);
-    // A folder that is refused gets no lock file.
-    if !path.exists() {
-        OutFolder::check(folder, &names)?;
-    }
-
-    fs::create_dir_all(folder)?;
-    let lock = File::options().write(true).create(true).truncate(false).open(path)?;
-    match lock.try_lock() {
-        Err(TryLockError::WouldBlock) => {
-            Err(io::Error::other("another run is using it; choose another folder with --out"))
-        }
-        Err(TryLockError::Error(error)) if error.kind() != io::ErrorKind::Unsupported => Err(error),
-        _ => Ok(RunClaim { folder: OutFolder::claim(folder, &names)?, _lock: lock }),
-    }
-}
-
-/// Empties a claimed folder of the files of an earlier run. Returns the folder for the nodes.
-pub(super) fn prepare(claim: &RunClaim, folder: &Path, manifest: &RunManifest) -> io::Result<NodesFolder> {
-    let nodes = claim.folder.renew_nodes()?;
-    manifest.write(folder)?;
-    fs::write(folder.join(HISTORY_FILE), "")?;
-    Ok(nodes)
 }
 
 fn status(outcome: &Response) -> &'static str {

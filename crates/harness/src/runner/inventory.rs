@@ -1,6 +1,5 @@
 //! The folder `nodes/` of a run, with a list of what the run has written there. The next run deletes nothing else.
 
-use super::out_folder::foreign;
 use std::collections::BTreeSet;
 use std::fs;
 use std::io;
@@ -85,4 +84,11 @@ fn has_usual_name(path: &str, nodes: &[String]) -> bool {
     ["fault-command", "clients", "commands"].iter().any(|name| path.strip_prefix(name).is_some_and(is_log))
         || path.split('/').next() == Some(".causet")
         || rests.any(|rest| rest.is_empty() || rest.starts_with('/') || is_log(rest) || is_spans(rest))
+}
+
+/// The error for a file that must not be replaced.
+pub(super) fn foreign(name: &str) -> io::Error {
+    io::Error::other(format!(
+        "`{name}` is not from an earlier run, or was edited; move it, or choose another folder with --out"
+    ))
 }

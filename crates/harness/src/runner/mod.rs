@@ -13,6 +13,7 @@
 
 mod aim;
 mod amounts;
+mod claim;
 #[cfg(target_os = "linux")]
 pub(crate) mod client_workloads;
 mod clients;

@@ -7,7 +7,7 @@ use super::files::{
     HISTORY_FILE, MANIFEST_FILE, PAGE_FILE, RECORDER_FILE, RUN_FILE, SCHEDULE_FILE, SCRIPT_FILE, TRACES_FILE,
     TRUTH_FILE,
 };
-use super::inventory::{self, NodesFolder};
+use super::inventory::{self, NodesFolder, foreign};
 use serde::de::IgnoredAny;
 use serde::{Deserialize, Serialize};
 use std::collections::{BTreeMap, BTreeSet};
@@ -105,12 +105,6 @@ impl Drop for OutFolder {
         }
         let _ = ledger.write(&self.path);
     }
-}
-
-pub(super) fn foreign(name: &str) -> io::Error {
-    io::Error::other(format!(
-        "`{name}` is not from an earlier run, or was edited; move it, or choose another folder with --out"
-    ))
 }
 
 /// The others show by their content that they are ours, and nobody edits them.

@@ -1,5 +1,6 @@
 //! One run from start to end: operations and faults, recovery, final reads, files.
 
+use super::claim::{RunClaim, claim, prepare};
 use super::clients::Client;
 use super::coverage::plans_enough;
 use super::files::{self, HISTORY_FILE, MANIFEST_FILE, TRACES_FILE};
@@ -44,7 +45,7 @@ pub struct Conducted {
     /// What a pass does not show, although the run has covered enough for one.
     pub caveats: Vec<String>,
     /// Keeps other runs out of the folder until the files are checked.
-    pub claim: Arc<files::RunClaim>,
+    pub claim: Arc<RunClaim>,
     /// How a server has failed after its restart.
     pub failed_recovery: Option<String>,
     pub node_warnings: Vec<String>,
@@ -102,11 +103,11 @@ fn attempt(
     manifest.inconclusive = Some(Unknown::new("missing-data", "the run did not reach its end"));
     manifest.has_final_reads = Some(false);
     manifest.servers_trace_operations = cluster.traces_operations();
-    let claim = Arc::new(files::claim(&trial.out).map_err(|error| match error.kind() {
+    let claim = Arc::new(claim(&trial.out).map_err(|error| match error.kind() {
         std::io::ErrorKind::PermissionDenied => in_folder(error) + "; give --out a folder that belongs to this user",
         _ => in_folder(error),
     })?);
-    let nodes_folder = files::prepare(&claim, &trial.out, &manifest).map_err(in_folder)?;
+    let nodes_folder = prepare(&claim, &trial.out, &manifest).map_err(in_folder)?;
     let folder = nodes_folder.path();
     let _rotation = LogRotation::start(folder.clone());
     let traces = Arc::new(TraceFile::create(&trial.out.join(TRACES_FILE), clock).map_err(in_folder)?);

@@ -123,7 +123,7 @@ fn analyze_renamed(
     let repaired = data.spans.repaired().with_names(&renaming);
     report.repairs = crate::inputs::repair::repairs_of(&repaired);
     let (mut store, mut part) = (repaired.store, Part::default());
-    part.is_only_trace = store.traces().len() == 1 && !options.filter.selects_spans();
+    part.is_only_trace = store.traces().len() == 1 && options.filter.is_empty();
     let mut options = Cow::Borrowed(options);
     let filter = options.filter.following(&renaming, &[&data.spans]);
     if filter != options.filter {
