@@ -63,7 +63,7 @@ doubts! {
         answer: "map the field in causet.toml, or list it in `ignore` (`--ignore-field`)";
     SplitTransactions = "split-transactions",
         "The level is defined for single operations, so it does not see whether a transaction is atomic.",
-        answer: "name a level for transactions, such as `transactional-causal`";
+        answer: "name a level for transactions, such as `transactional-causal` or `serializable`";
     HiddenAnomalies = "hidden-anomalies",
         "The search behind an accepted anomaly has stopped, so that anomaly may hide another.",
         answer: "record shorter histories, or let `fail-on = \"violated\"` in the [[check]] accept that";

@@ -244,17 +244,17 @@ func TestAHistoryThatHoldsShowsItsWarnings(t *testing.T) {
 	}
 }
 
-func TestAQueueWarnsIfItIsNotInOrder(t *testing.T) {
-	for taken, warns := range map[[2]int]bool{{1, 2}: false, {2, 1}: true} {
+func TestAQueueNeedsANameThatSaysWhetherItsOrderCounts(t *testing.T) {
+	for model, fails := range map[string]bool{"unordered-queue": false, "fifo-queue": true, "queue": true} {
 		recorder, seen := NewRecorder(), new(log)
 		ann := recorder.Client("ann")
 		ann.Invoke("enqueue", nil, 1).OK(nil)
 		ann.Invoke("enqueue", nil, 2).OK(nil)
-		ann.Invoke("dequeue", nil, nil).OK(taken[0])
-		ann.Invoke("dequeue", nil, nil).OK(taken[1])
-		recorder.AssertHolds(seen, "--model", "queue")
-		if seen.failures != "" || strings.Contains(seen.notes, "fifo-queue") != warns {
-			t.Errorf("%v: %+v", taken, seen)
+		ann.Invoke("dequeue", nil, nil).OK(2)
+		ann.Invoke("dequeue", nil, nil).OK(1)
+		recorder.AssertHolds(seen, "--model", model)
+		if strings.Contains(seen.failures, "fifo-queue") != fails || (seen.failures != "") != fails {
+			t.Errorf("%v: %+v", model, seen)
 		}
 	}
 }

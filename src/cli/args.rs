@@ -244,7 +244,7 @@ impl Configuration {
 #[derive(Clone, Debug, Default, Args)]
 #[command(next_help_heading = "Configuration")]
 pub(super) struct Fields {
-    /// How an unrecognized field affects the verdict [default: `unknown-fields` in causet.toml, else warn]
+    /// How an unrecognized field affects the verdict [default: `unknown-fields` in causet.toml, else ask]
     #[arg(long, value_enum, value_name = "HOW")]
     unknown_fields: Option<UnknownFieldsArgument>,
     /// Ignore this field, in addition to those in `ignore` under [history] and [spans]; repeatable
@@ -254,7 +254,9 @@ pub(super) struct Fields {
 
 #[derive(Clone, Copy, Debug, ValueEnum)]
 enum UnknownFieldsArgument {
-    /// The verdict is unknown
+    /// The verdict is unknown, unless the field is harmless, such as `node`
+    Ask,
+    /// The verdict is unknown, also for harmless fields and guessed roles
     Deny,
     /// The verdict is conditional, and mentions the field
     Warn,
@@ -263,6 +265,7 @@ enum UnknownFieldsArgument {
 impl Fields {
     pub(super) fn apply(&self, loaded: &mut Loaded) {
         loaded.config.unknown_fields = match self.unknown_fields {
+            Some(UnknownFieldsArgument::Ask) => UnknownFields::Ask,
             Some(UnknownFieldsArgument::Deny) => UnknownFields::Deny,
             Some(UnknownFieldsArgument::Warn) => UnknownFields::Warn,
             None => loaded.config.unknown_fields,

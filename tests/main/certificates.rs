@@ -166,6 +166,10 @@ fn agree(name: &str, functions: &[&str], options: &str) -> usize {
             assert_eq!(property, "sequential");
             continue;
         }
+        if matches!(result["doubt"].as_str(), Some("nothing-tested" | "equal-times")) {
+            assert!(is_valid, "{result}");
+            continue;
+        }
         assert_eq!(result["verdict"], if is_valid { "holds" } else { "violated" }, "{result}\n{}", lines(rows));
         assert!(result["measures"].is_null(), "{result}");
         result["counterexamples"].as_array().unwrap().iter().for_each(|it| assert_complete(it, rows, property));
@@ -242,6 +246,10 @@ fn a_witness_is_a_linearization_and_the_script_accepts_nothing_else() {
         desk.write("history.jsonl", lines(&rows));
         let ran = desk.run(&format!("check history.jsonl --no-config --witness witness.jsonl {KV}"));
         let written = fs::read_to_string(desk.join("witness.jsonl"));
+        if ran.text.contains("(nothing-tested)") || ran.text.contains("(equal-times)") {
+            assert!(holds(&rows, "linearizable") && written.is_err(), "{seed}: {ran:?}");
+            continue;
+        }
         assert_eq!(written.is_ok(), holds(&rows, "linearizable"), "{seed}: {ran:?}");
         ran.assert_exit(&[i32::from(written.is_err())], seed);
 
@@ -264,7 +272,9 @@ fn a_witness_is_a_linearization_and_the_script_accepts_nothing_else() {
 fn a_witness_is_of_one_linearizable_history() {
     let desk = Desk::new();
     for name in ["a.jsonl", "b.jsonl"] {
-        desk.write(name, r#"{"process":"a","f":"get","key":"x","output":null,"call":1,"return":2}"#);
+        let history = r#"{"process":"a","f":"put","key":"x","input":1,"call":1,"return":2}
+            {"process":"a","f":"get","key":"x","output":1,"call":3,"return":4}"#;
+        desk.write(name, history);
     }
     for rest in [
         "w b.jsonl",
@@ -357,7 +367,7 @@ fn so_may_any_operation_without_a_key_that_the_model_lacks_in_a_history_file() {
 
             let desk = Desk::new();
             desk.write("history.jsonl", &history);
-            desk.run("check history.jsonl --model kv").exits(code);
+            desk.run(&format!("check history.jsonl --model kv --ignore-field {function}.key")).exits(code);
         }
     }
 }

@@ -16,7 +16,8 @@ fn sessions_are_as_recorded() {
 
 #[test]
 fn standard_input_is_an_input() {
-    let line = br#"{"process":"a","f":"write","input":1,"call":0,"return":1,"status":"ok"}"#;
+    let line = br#"{"process":"a","f":"write","input":1,"call":0,"return":1,"status":"ok"}
+        {"process":"a","f":"read","output":1,"call":2,"return":3,"status":"ok"}"#;
     assert!(causet("check - --model register -q").fed(line).exits(0).stdout.starts_with("✓ holds    -"));
 }
 

@@ -9,6 +9,7 @@ type Files = Vec<(&'static str, Vec<u8>)>;
 
 const WRITE: &str = r#"{"process":"a","f":"write","input":1,"call":0,"return":9}"#;
 const READ: &str = r#"{"process":"b","f":"read","output":7,"call":10,"return":19}"#;
+const RIGHT_READ: &str = r#"{"process":"b","f":"read","output":1,"call":10,"return":19}"#;
 
 fn lines(lines: &[&str]) -> Vec<u8> {
     lines.iter().flat_map(|line| [line.as_bytes(), b"\n"].concat()).collect()
@@ -76,7 +77,13 @@ fn history_cases() -> Vec<Case> {
             "violated",
         ),
         ("a history named like documentation", CHECK, vec![("h/README.md", both.clone())], 1, "violated"),
-        ("a history with a field of another format", CHECK, vec![("h/b.jsonl", with_field)], 1, "violated"),
+        (
+            "a history with a field of another format",
+            CHECK,
+            vec![("h/b.jsonl", with_field)],
+            3,
+            "the property is violated",
+        ),
         (
             "files of unknown format",
             &["check", "h", "--model", "register", "-q"],
@@ -88,7 +95,7 @@ fn history_cases() -> Vec<Case> {
             "a file that is ignored",
             &["check", "h", "--model", "register", "--ignore", "*.br"],
             vec![
-                ("h/a.jsonl", lines(&[WRITE])),
+                ("h/a.jsonl", lines(&[WRITE, RIGHT_READ])),
                 ("h/b.br", vec![7; 9]),
                 ("h/README.md", b"# How these were recorded\n".to_vec()),
                 ("h/.x", vec![7]),
@@ -100,7 +107,7 @@ fn history_cases() -> Vec<Case> {
             "a file that the configuration ignores",
             CHECK,
             vec![
-                ("h/a.jsonl", lines(&[WRITE])),
+                ("h/a.jsonl", lines(&[WRITE, RIGHT_READ])),
                 ("h/old/b.br", vec![7; 9]),
                 ("causet.toml", b"ignore = \"old\"\n".to_vec()),
             ],
@@ -326,7 +333,7 @@ fn hidden_histories() -> Vec<Case> {
         (
             "an empty folder beside a good history",
             &["check", "h", "e", "--model", "register"],
-            vec![("h/h.jsonl", lines(&[WRITE])), ("e/.x", vec![7])],
+            vec![("h/h.jsonl", lines(&[WRITE, RIGHT_READ])), ("e/.x", vec![7])],
             4,
             "e (empty folder)",
         ),

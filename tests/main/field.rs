@@ -202,3 +202,8 @@ fn libraries_on_redis() {
 fn spans_of_our_own_servers() {
     run("own-systems");
 }
+
+#[test]
+fn open_questions() {
+    run("doubts");
+}

@@ -97,15 +97,21 @@ fn a_property_that_the_user_names_applies_to_all_operations() {
 fn a_level_without_a_promise_changes_no_verdict_but_is_named() {
     let desk = recorded(&[(1, json!({"level": "local"}))]);
     for input in INPUTS {
-        desk.run(&format!("check {input}")).exits(1).says_all(&["the level `local`", "\"promise\": \"sequential\""]);
+        desk.run(&format!("check {input} --ignore-field level"))
+            .exits(1)
+            .says_all(&["the level `local`", "\"promise\": \"sequential\""]);
     }
-    recorded(&[(1, json!({"level": "linearizable"}))]).run("check history.jsonl").exits(1).omits("the level");
+    desk.run("check history.jsonl").exits(3).says("if `level` does not matter, the property is violated");
+    recorded(&[(1, json!({"level": "linearizable"}))])
+        .run("check history.jsonl --ignore-field level")
+        .exits(1)
+        .omits("the level");
 }
 
 #[test]
 fn a_misspelled_promise_excuses_nothing() {
     let desk = recorded(&[(1, json!({"promise": "sequental"}))]);
-    desk.run("check history.jsonl").exits(1).says("`promise`");
+    desk.run("check history.jsonl").exits(3).says("if `promise` does not matter, the property is violated");
     desk.run("check spans.json").exits(3).says_all(&["causet.op.promise", "`sequential`"]);
 
     let beside_a_valid_one = recorded(&[(1, json!({"promise": "sequential"})), (1, json!({"promise": "sequental"}))]);
@@ -117,7 +123,10 @@ fn an_excerpt_of_a_simulated_run_starts_in_an_unknown_state() {
     let read = json!({"process": "c1", "f": "get", "key": "k", "output": 7, "call": 1001, "return": 1008});
     let mut request = export(&[("service.name", json!("raft-client"))], &[as_span(1, &read)]);
     request["resourceSpans"][0]["scopeSpans"][0]["scope"] = json!({"name": "causet-sim"});
-    Desk::with(&[("excerpt.json", request.to_string())]).run("check excerpt.json").exits(0);
+    Desk::with(&[("excerpt.json", request.to_string())])
+        .run("check excerpt.json")
+        .exits(3)
+        .says("each read only resolved the start");
 }
 
 #[test]

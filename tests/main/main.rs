@@ -19,6 +19,7 @@ mod credentials;
 mod critical_paths;
 mod data;
 mod docs;
+mod doubts;
 mod etcd;
 mod explore;
 mod false_passes;

@@ -211,14 +211,21 @@ fn operations_under_other_names_lead_to_a_suggestion() {
 fn the_library_reports_the_warnings_of_the_command() {
     let history = br#"
         {"process":"a","f":"enqueue","input":1,"call":0,"return":1}
-        {"process":"a","f":"enqueue","input":2,"call":2,"return":3}
-        {"process":"a","f":"dequeue","output":2,"call":4,"return":5}
+        {"process":"a","f":"dequeue","output":1,"call":2,"return":3}
+        {"process":"a","f":"dequeue","output":1,"call":4,"return":5}
     "#;
     let context = Context::default();
-    let options = CheckOptions { model: Some("queue".to_owned()), ..CheckOptions::default() };
+    let options = CheckOptions {
+        model: Some("unordered-queue".to_owned()),
+        properties: vec!["durable".to_owned()],
+        ..CheckOptions::default()
+    };
 
     let report = causet::pipeline::check(&pipeline::read_bytes("history", history, &context), &options, &context);
-    assert!(report.remarks.iter().any(|remark| remark.text.contains("not in FIFO order")), "{report:#?}");
+    assert!(
+        report.remarks.iter().any(|remark| remark.text.contains("dequeued more often than enqueued")),
+        "{report:#?}"
+    );
 }
 
 #[test]

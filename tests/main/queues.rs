@@ -1,9 +1,7 @@
-//! The name `queue` is that of Jepsen's unordered queue, and each route says so.
+//! The name `queue` is that of Jepsen's unordered queue, and ambiguous in any other format.
 
 use crate::kit::Desk;
 use serde_json::json;
-
-const WRONG_ORDER: &str = "not in FIFO order";
 
 fn queue(taken: [u64; 2]) -> Desk {
     let puts = [1, 2].map(|value| json!({"f": "enqueue", "input": value}));
@@ -19,25 +17,21 @@ fn queue(taken: [u64; 2]) -> Desk {
 }
 
 #[test]
-fn the_output_says_that_the_order_is_not_checked() {
-    for (taken, is_reversed) in [([1, 2], false), ([2, 1], true)] {
-        let desk = queue(taken);
-        for command in [
-            "check h --model queue",
-            "check h --model queue --property linearizable -q",
-            "check h --model queue --property sequential --report sarif",
-            "gate --config gate.toml --report junit",
-        ] {
-            let text = desk.run(command).exits(0).says("order not checked (`fifo-queue` checks it)").text;
-            assert_eq!(text.contains(WRONG_ORDER), is_reversed, "{text}");
-        }
-        desk.run("check h --model unordered-queue").exits(0).omits("fifo-queue");
+fn the_name_is_an_error_that_names_the_choices() {
+    let desk = queue([2, 1]);
+    for command in ["check h --model queue", "check h --model queue --property linearizable", "gate --config gate.toml"]
+    {
+        desk.run(command).exits(2).says("`fifo-queue`, `unordered-queue`");
     }
+    desk.run("check h --model unordered-queue").exits(0).omits("fifo-queue");
+    desk.run("check h --model fifo-queue").exits(1);
 }
 
 #[test]
-fn the_last_line_of_a_pass_says_so_too() {
-    let ran = queue([2, 1]).run("check h --model queue -q").exits(0);
-    let last = ran.stdout.lines().last().unwrap();
-    assert!(last.starts_with("✓ holds: 1 check decided on 4 operations; order not checked"), "{ran}");
+fn in_jepsen_it_is_the_unordered_queue() {
+    let operation = |(function, value): (&str, u64)| {
+        ["invoke", "ok"].map(|kind| format!("{{:process 0, :type :{kind}, :f :{function}, :value {value}}}\n")).concat()
+    };
+    let history = [("enqueue", 1), ("enqueue", 2), ("dequeue", 2), ("dequeue", 1)].map(operation).concat();
+    Desk::with(&[("h.edn", history)]).run("check h.edn --model queue").exits(0).says("the order is not checked");
 }

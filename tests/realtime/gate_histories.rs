@@ -194,17 +194,14 @@ fn the_last_line_of_a_pass_names_the_fresh_histories_that_were_not_checked() {
 }
 
 #[test]
-fn a_check_needs_one_history_with_a_result() {
+fn each_history_needs_a_result() {
     let folder = &project();
-    let names_it =
-        |text: String| assert!(text.lines().last().unwrap().contains("nothing was tested in unread"), "{text}");
-    names_it(folder.run("check unread").exits(0).text);
-    names_it(folder.run("check unread --unknown-fields deny").exits(3).text);
-    names_it(folder.run("check unread fresh --unknown-fields deny").exits(0).text);
-
-    for (code, checks) in [(3, "'unread'"), (0, "['unread', 'fresh']"), (3, "'unread'\n[[check]]\ninputs = 'fresh'")] {
+    for inputs in ["unread", "unread fresh --no-merge"] {
+        folder.run(format!("check {inputs}").as_str()).exits(3).says("1 check unknown (nothing-tested)");
+    }
+    for checks in ["'unread'", "['unread', 'fresh']\nmerge = false", "'unread'\n[[check]]\ninputs = 'fresh'"] {
         folder.write("causet.toml", format!("[[check]]\ninputs = {checks}"));
-        names_it(folder.run("gate").exits(code).text);
+        folder.run("gate").exits(3).says("1 check unknown (nothing-tested)");
     }
 
     let history = folder.read("fresh");

@@ -131,6 +131,10 @@ pub fn all() -> &'static [&'static ModelEntry] {
     ALL
 }
 
+/// Jepsen's name for `total-queue`. Others take it for a FIFO queue, so a query does not accept it.
+#[doc(hidden)]
+pub const JEPSEN_QUEUE: &str = "queue";
+
 /// The names that Elle, elle-cli, Knossos and Maelstrom have for models.
 const SYNONYMS: [(&str, &str); 10] = [
     ("rw-register", "multi-register"),
@@ -140,7 +144,7 @@ const SYNONYMS: [(&str, &str); 10] = [
     ("lin-kv", "cas-register"),
     ("g-counter", "counter"),
     ("set-full", "set"),
-    ("queue", "unordered-queue"),
+    (JEPSEN_QUEUE, "unordered-queue"),
     ("total-queue", "unordered-queue"),
     ("lock", "mutex"),
 ];

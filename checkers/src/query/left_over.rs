@@ -11,9 +11,9 @@ use crate::history::{Period, Status};
 use crate::isolation::Anomaly;
 use crate::models::Options;
 use crate::properties::{PropertyEntry, TimeUse};
-use crate::verdict::{Counterexample, Outcome, Verdict};
+use crate::verdict::{Cause, CauseKind, Counterexample, Outcome, Verdict};
 
-/// Each aborted transaction that is removed costs another check.
+/// Each aborted transaction that is removed costs another check. If more are to blame, the verdict is unknown.
 const MAX_REMOVED: usize = 16;
 
 impl Prepared<'_> {
@@ -36,6 +36,16 @@ impl Prepared<'_> {
             removed.push(aborted);
             let Some(without) = self.judge_without(&removed, property, budget) else { break };
             outcome = without;
+        }
+
+        if let Verdict::Violated(examples) = &outcome.verdict
+            && removed.len() == MAX_REMOVED
+            && examples.iter().all(|example| self.later_abort(example).is_some())
+        {
+            let detail = "reads found values that only later, aborted transactions wrote; if the store began empty, state that \
+                with the model option `initial=null`";
+            outcome.verdict = Verdict::Unknown(Cause { kind: CauseKind::MissingData, detail: detail.to_owned() });
+            outcome.unknown.append(&mut outcome.violated);
         }
         outcome
     }

@@ -25,6 +25,7 @@ mod objects;
 mod partial;
 mod promises;
 mod proof;
+mod questions;
 mod recheck;
 mod recorded;
 mod redis;
@@ -69,6 +70,8 @@ use rounds::decide_all;
 use std::collections::BTreeMap;
 use std::fmt;
 use std::sync::{Mutex, OnceLock};
+
+const QUEUES: &str = "`fifo-queue`, `unordered-queue`, or `total-queue` for Jepsen's check that nothing is lost";
 
 /// A query: which model and property to check, and how.
 #[derive(Clone, Debug)]
@@ -117,6 +120,13 @@ pub enum QueryError {
         /// All ids of models.
         known: Vec<&'static str>,
     },
+    /// Tools use this name for different models.
+    AmbiguousName {
+        /// The name.
+        name: &'static str,
+        /// What it may mean.
+        choices: &'static str,
+    },
     /// No property has this id.
     UnknownProperty {
         /// The unknown id.
@@ -162,6 +172,7 @@ impl fmt::Display for QueryError {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         match self {
             Self::UnknownModel { name, known } => f.write_str(&no_such("model", name, known.iter().copied())),
+            Self::AmbiguousName { name, choices } => write!(f, "the model `{name}` is ambiguous; choose {choices}"),
             Self::UnknownProperty { name, known } => f.write_str(&no_such("property", name, known.iter().copied())),
             Self::UnknownOption { model, name, known } if known.is_empty() => {
                 write!(f, "model `{model}` has no options, and so no `{name}`")
@@ -228,6 +239,9 @@ pub struct Prepared<'a> {
 pub(crate) fn prepare<'a>(history: &'a History, query: &'a Query<'a>) -> Result<Prepared<'a>, QueryError> {
     let entry = match query.model {
         None => infer::model(history, Options(query.options), &query.budget.stop)?,
+        Some(models::JEPSEN_QUEUE) => {
+            return Err(QueryError::AmbiguousName { name: models::JEPSEN_QUEUE, choices: QUEUES });
+        }
         Some(name) => models::find(name).ok_or_else(|| QueryError::UnknownModel {
             name: name.into(),
             known: models::all().iter().map(|entry| entry.id).collect(),

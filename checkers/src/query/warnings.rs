@@ -1,12 +1,10 @@
-//! What a verdict does not say: that the history tested nothing, or that something in it was not judged.
+//! The settled questions and the limits beside a verdict: how a history was read, and what in it was not judged.
 
-use super::{Prepared, Query, prepare, spelling};
-use crate::budget::Shrink;
+use super::{Prepared, spelling};
 use crate::doubt::Doubt::{self, *};
 use crate::explain::words;
-use crate::history::{Action, OPEN, Operation, Status, Value};
-use crate::properties::{self, Subject, TimeUse, invariants};
-use crate::verdict::Verdict;
+use crate::history::Value;
+use crate::properties::{self, Subject, invariants};
 use crate::vocabulary::is_unset;
 
 /// Something that a reader of a verdict should know.
@@ -18,22 +16,9 @@ pub struct Caveat {
     pub text: String,
 }
 
-/// Jepsen's name for `unordered-queue`. Others take it for a FIFO queue.
-const JEPSEN_QUEUE: &str = "queue";
-
-/// The most steps that a search for the order of a queue may take, since it only decides on a warning.
-const MAX_ORDER_STEPS: u64 = 1_000_000;
-
-impl Caveat {
-    /// What a model does not check although this name of it suggests so.
-    pub fn of_model_name(name: Option<&str>) -> Option<Self> {
-        let text = "the order is not checked: `queue` means `unordered-queue`, not `fifo-queue`";
-        (name == Some(JEPSEN_QUEUE)).then(|| UncheckedOrder.says(text))
-    }
-}
-
 impl Doubt {
-    fn says(self, text: impl Into<String>) -> Caveat {
+    /// The caveat with this text.
+    pub fn says(self, text: impl Into<String>) -> Caveat {
         Caveat { cause: self, text: text.into() }
     }
 }
@@ -47,24 +32,6 @@ impl Prepared<'_> {
         if history.is_sampled() {
             warnings.push(Sampled.says("the traces are sampled, so only a part of the operations was checked"));
         }
-        if self.observes_nothing() {
-            let has_reads = self.keys().any(|key| self.resolving_read(key).is_some());
-            let has_commands = self.keys().any(|key| self.redis_model(key).is_some());
-            let reason = if has_reads {
-                "each read only resolved the start of its key"
-            } else if has_commands {
-                "no result could have been wrong"
-            } else {
-                "no read returned"
-            };
-            warnings.push(NothingTested.says(format!("{reason}, so nothing was tested")));
-        } else if self.has_no_values() {
-            warnings.push(NothingTested.says("no write and no read has a value, so nothing was tested"));
-        }
-        if (property.time != TimeUse::None || property.id == "strongest") && self.has_one_time() {
-            let text = "all calls and returns have the same time, so no operation precedes one of another process";
-            warnings.push(EqualTimes.says(text));
-        }
 
         // Otherwise the verdict says so.
         for &index in self.recorded.readings.unchecked.iter().filter(|_| self.unread_results().is_none()) {
@@ -77,27 +44,7 @@ impl Prepared<'_> {
         warnings.extend(invariants::tolerated(&subject, property.id).into_iter().map(|it| ToleratedAnomaly.says(it)));
         warnings.extend(invariants::unchecked(history, property.id).map(|text| UncheckedOperations.says(text)));
         warnings.extend(self.unchecked_misses(property).map(|text| MissingCommands.says(text)));
-        warnings.extend(self.wrong_order(property.id));
         warnings
-    }
-
-    /// Warns if the user has asked for a `queue`, and a FIFO queue could not have had this history.
-    fn wrong_order(&self, property: &str) -> Option<Caveat> {
-        Caveat::of_model_name(self.query.model)?;
-
-        let query = Query {
-            model: Some("fifo-queue"),
-            shrink: Shrink::Off,
-            fail_fast: true,
-            budget: self.query.budget.at_most(MAX_ORDER_STEPS),
-            ..self.query.clone()
-        };
-        // Properties such as `durable` say nothing about the order, whichever the model is.
-        let property = if property == "sequential" { property } else { "linearizable" };
-        let outcome = prepare(self.history, &query).ok()?.check(property).ok()?;
-
-        let text = "the history is not in FIFO order, which `queue` allows; the model `fifo-queue` checks the order";
-        matches!(outcome.verdict, Verdict::Violated(_)).then(|| UncheckedOrder.says(text))
     }
 
     /// How results were interpreted for which the model has no rule, one sentence each.
@@ -114,8 +61,7 @@ impl Prepared<'_> {
             UnknownStart.says(format!("an absent key reads as {guess}; the model option `initial` sets that"))
         });
         let starts = starts.chain(absence);
-        let order = Caveat::of_model_name(self.query.model);
-        starts.chain(refused).chain(self.recorded.readings.stores_results.then_some(stored)).chain(order).collect()
+        starts.chain(refused).chain(self.recorded.readings.stores_results.then_some(stored)).collect()
     }
 
     /// For each function, the first operation whose `input` the model does not look at, and the first whose `output` has fields
@@ -144,41 +90,5 @@ impl Prepared<'_> {
         found.extend(self.groundless_refusal().filter(|_| !is_accepted).map(|index| (index, "output")));
         found.extend(spelling::missing_key(history).filter(|_| self.entry.per_key).map(|index| (index, "key")));
         found
-    }
-
-    /// Whether changes returned, but no operation that shows the state.
-    pub(crate) fn observes_nothing(&self) -> bool {
-        let history = self.history;
-        let has_result = |name: &str| self.entry.function(name).is_none_or(|function| function.has_result());
-        let has_result: Vec<bool> = history.functions().iter().map(has_result).collect();
-        let observes = |(index, op): (u32, &Operation)| match history.steps().of(index as usize) {
-            Some(steps) => steps.iter().any(|step| step.action == Action::Read),
-            None => {
-                if let Some(model) = self.redis_model(&op.key) {
-                    return model.is_test(history, index);
-                }
-                has_result[op.function as usize]
-                    && self.resolving_read(&op.key) != Some(index)
-                    && (!op.output.is_nil()
-                        || self.model.cold().only_reads(history, index).unwrap_or(!history.is_cache_key(&op.key)))
-            }
-        };
-        // Locks are tested by the order of their changes alone.
-        let has_reads = self.entry.functions.iter().any(|function| function.has_result());
-        let mut returned = (0..).zip(history.operations()).filter(|(_, op)| op.status == Status::Ok).peekable();
-        has_reads && !self.recorded.readings.checks_results && returned.peek().is_some() && !returned.any(observes)
-    }
-
-    /// Whether keys or registers were written, but the recorder has lost all values. Every read of null is then valid.
-    fn has_no_values(&self) -> bool {
-        let has_writes = self.history.functions().iter().any(|name| matches!(name, "put" | "write"));
-        let mut all = self.history.operations().iter().chain(self.history.failures());
-        self.has_single_values() && has_writes && all.all(|op| op.input.is_nil() && op.output.is_nil())
-    }
-
-    fn has_one_time(&self) -> bool {
-        let [first, rest @ ..] = self.history.operations() else { return false };
-        let is_then = |op: &Operation| op.call == first.call && (op.ret == first.call || op.ret == OPEN);
-        is_then(first) && rest.iter().all(is_then) && rest.iter().any(|op| op.process != first.process)
     }
 }

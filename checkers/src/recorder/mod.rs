@@ -30,7 +30,7 @@ pub use values::ToValue;
 use crate::explain::{Style, text};
 use crate::history::{Completion, History, HistoryBuilder, Value};
 use crate::query::names::renamed;
-use crate::query::{Caveat, Query, prepare};
+use crate::query::{Query, prepare};
 use crate::verdict::Verdict;
 use std::collections::BTreeMap;
 use std::fmt::Display;
@@ -135,7 +135,7 @@ impl HistoryRecorder {
     }
 
     /// Asserts that the history so far has a property, such as `linearizable`, with a model, such as `kv`. The warnings of
-    /// `causet check`, such as that a `queue` was not in FIFO order, go to the crate `log`.
+    /// `causet check`, such as that `durable` allows a repeated element, go to the crate `log`.
     ///
     /// # Panics
     /// As [`HistoryRecorder::assert_query`].
@@ -148,12 +148,11 @@ impl HistoryRecorder {
     ///
     /// # Panics
     /// With the counterexample, if the property is violated. Also if the verdict is unknown, if the query is invalid, or
-    /// if the history tests nothing because no operation or no read succeeded.
+    /// if the history tests nothing: no read returned, or no write succeeded and every read found nothing.
     #[track_caller]
     pub fn assert_query(&self, query: &Query<'_>) {
-        let unchecked = Caveat::of_model_name(query.model).map(|caveat| format!("\nwarning: {}", caveat.text));
         if let Err(message) = judge(&self.history(), query) {
-            panic!("{message}{}", unchecked.unwrap_or_default());
+            panic!("{message}");
         }
     }
 
@@ -186,14 +185,13 @@ fn judge(history: &History, query: &Query<'_>) -> Result<(), String> {
 
     // Some warnings need a search of their own.
     if log::log_enabled!(log::Level::Warn) {
-        for caveat in Caveat::of_model_name(query.model).into_iter().chain(prepared.warnings(query.property)) {
+        for caveat in prepared.warnings(query.property) {
             log::warn!("{subject}: {}", caveat.text);
         }
     }
 
     match outcome.verdict {
-        Verdict::Holds(_) if prepared.observes_nothing() => Err("no read returned, so nothing was tested".to_owned()),
-        Verdict::Holds(_) => Ok(()),
+        Verdict::Holds(_) => prepared.open_question(query.property).map_or(Ok(()), |question| Err(question.text)),
         Verdict::Unknown(cause) => Err(format!("unknown: {subject}: {cause}")),
         Verdict::Violated(counterexamples) => {
             let mut message = format!("violated: {subject}");

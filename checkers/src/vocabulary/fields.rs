@@ -14,6 +14,9 @@ pub const FUNCTION: Words = &["f", "op", "operation", "opname", "optype", "funct
 pub const TYPE: Words = &["type", "kind", "event", "eventtype", "phase", "status"];
 /// What a call and its return have in common.
 pub const ID: Words = &["opid", "operationid", "callid", "requestid", "id"];
+/// Fields that say where an operation was served, what it is called or how long it took. They change no verdict.
+pub const HARMLESS: Words = &["node", "host", "hostname", "server", "requestid", "reqid", "traceid", "spanid", "latency",
+    "latencyms", "latencyus", "latencyns"];
 /// How the operation ended.
 pub const STATUS: Words = &["status", "outcome", "result", "state", "type", "success", "succeeded", "ok"];
 /// Those of them that may be 1 or 0.

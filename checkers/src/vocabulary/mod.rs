@@ -1,7 +1,7 @@
 //! The words that recorders of histories use for operations, fields and outcomes. Readers and models share them.
 //!
-//! A known word saves the user a line of configuration, and a missing one costs a question: a field that nothing reads is
-//! named in the verdict. So a new convention belongs in `[history]`, not here. Names are in lower case, without separators.
+//! A known word saves the user a line of configuration, and a missing one costs a question: a field that nothing reads
+//! makes the verdict unknown. So a new convention belongs in `[history]`, not here. Names are in lower case, without separators.
 
 #[rustfmt::skip]
 pub mod fields;

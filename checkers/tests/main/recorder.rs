@@ -205,25 +205,46 @@ impl log::Log for Warnings {
 }
 
 #[test]
-fn a_queue_says_that_its_order_is_not_checked_and_warns_if_it_is_wrong() {
+fn an_anomaly_that_the_property_allows_is_logged() {
     static WARNINGS: Warnings = Warnings(Mutex::new(Vec::new()));
     log::set_logger(&WARNINGS).unwrap();
     log::set_max_level(log::LevelFilter::Warn);
-    let has_said = |text: &str| WARNINGS.0.lock().unwrap().iter().any(|warning| warning.contains(text));
 
-    let assert_queue = |taken: [i64; 2]| {
+    let recorder = HistoryRecorder::new();
+    let ann = recorder.client("ann");
+    ann.invoke("enqueue", (), 1).ok(());
+    (0..2).for_each(|_| ann.invoke("dequeue", (), ()).ok(1));
+    recorder.assert_holds("unordered-queue", "durable");
+    assert!(WARNINGS.0.lock().unwrap().iter().any(|warning| warning.contains("dequeued more often than enqueued")));
+}
+
+#[test]
+fn a_queue_needs_a_name_that_says_whether_its_order_counts() {
+    let assert_queue = |model: &str, taken: [i64; 2]| {
         let recorder = HistoryRecorder::new();
         let ann = recorder.client("ann");
         [1, 2].into_iter().for_each(|element| ann.invoke("enqueue", (), element).ok(()));
         taken.into_iter().for_each(|element| ann.invoke("dequeue", (), ()).ok(element));
-        recorder.assert_holds("queue", "linearizable");
+        recorder.assert_holds(model, "linearizable");
     };
 
-    assert_queue([1, 2]);
-    assert!(has_said("the order is not checked") && !has_said("not in FIFO order"));
-    assert_queue([2, 1]);
-    assert!(has_said("not in FIFO order"));
-    assert!(panic_message(|| assert_queue([1, 1])).contains("`fifo-queue`"));
+    assert_queue("unordered-queue", [2, 1]);
+    assert!(panic_message(|| assert_queue("fifo-queue", [2, 1])).starts_with("violated"));
+    assert!(panic_message(|| assert_queue("queue", [1, 2])).contains("`fifo-queue`, `unordered-queue`"));
+}
+
+#[test]
+fn a_store_that_is_down_does_not_pass() {
+    let recorder = HistoryRecorder::new();
+    let ann = recorder.client("ann");
+    ann.invoke("put", "x", 1).fail();
+    ann.invoke("put", "x", 2).unknown();
+    ann.invoke("get", "x", ()).ok(());
+    let message = panic_message(|| recorder.assert_holds("kv", "linearizable"));
+    assert_eq!(message, "no write succeeded and every read found nothing, so nothing was tested");
+
+    ann.invoke("get", "x", ()).ok(2);
+    recorder.assert_holds("kv", "linearizable");
 }
 
 #[test]

@@ -158,19 +158,18 @@ fn a_stated_start_applies_unless_the_beginning_is_cut_off() {
 
 #[test]
 fn a_read_that_only_resolves_the_start_tests_nothing() {
-    for (text, warnings) in [("get 1, put 2", 1), ("get 1, get 1", 0)] {
+    for (text, is_untested) in [("get 1, put 2", true), ("get 1, get 1", false)] {
         let (history, query) = (sequence(text).beginning_late(), Query::default());
         let prepared = prepare(&history, &query).unwrap();
         let assumptions = Vec::from_iter(prepared.assumptions().into_iter().map(|caveat| caveat.text));
         assert_eq!(assumptions, ["each key starts in an unknown state; 1 read only resolved a start"]);
-        assert_eq!(prepared.warnings("linearizable").len(), warnings, "{text}");
+        assert_eq!(prepared.open_question("linearizable").is_some(), is_untested, "{text}");
     }
 }
 
 #[test]
 fn a_history_without_values_tests_nothing() {
     let (history, query) = (sequence("put null, get null"), Query::default());
-    let warnings = prepare(&history, &query).unwrap().warnings("linearizable");
-    let warnings = Vec::from_iter(warnings.into_iter().map(|caveat| caveat.text));
-    assert_eq!(warnings, ["no write and no read has a value, so nothing was tested"]);
+    let question = prepare(&history, &query).unwrap().open_question("linearizable").unwrap();
+    assert_eq!(question.text, "no write and no read has a value, so nothing was tested");
 }

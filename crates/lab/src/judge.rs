@@ -4,6 +4,7 @@ use crate::node::host::Observed;
 use crate::node::{Broken, Declared, Performed, Promise, Response, System};
 use crate::outcome::{Answer, CheckResult, Circumstances, ViolatingOperation};
 use crate::restate::{Restated, restate};
+use causet_checkers::Doubt;
 use causet_checkers::budget::Budget;
 use causet_checkers::history::{Complete, Completion, History, HistoryBuilder, Value};
 use causet_checkers::{Promised, PromisedHistory, Query, Shrink, properties};
@@ -30,6 +31,8 @@ pub struct Judgement {
     pub wrong: Vec<(JudgedBy, &'static str, String)>,
     /// Why the history was not checked against the promise of the system, if it was not.
     pub unjudged: Option<String>,
+    /// Why the history tested nothing, if so. That is no failure, since other seeds of a search may test more.
+    pub untested: Option<String>,
 }
 
 impl Judgement {
@@ -128,16 +131,18 @@ const MOST_BYTES: u64 = 1 << 30;
 /// liveness and its logical clocks.
 pub fn judge(system: &dyn System, observed: &Observed, shrink: Shrink) -> Judgement {
     let Observed { options, performed, liveness, .. } = observed;
-    let mut judgement = Judgement { results: Vec::new(), wrong: Vec::new(), unjudged: None };
+    let mut judgement = Judgement { results: Vec::new(), wrong: Vec::new(), unjudged: None, untested: None };
     let Restated { promises, performed } = &restate(system.about().promises(options), performed);
+    let mut is_tested = false;
     for (promise, part) in parts(promises, performed) {
         if properties::find(promise.property).is_some() {
-            judge_history(promise, part, shrink, &mut judgement);
+            is_tested |= judge_history(promise, part, shrink, &mut judgement);
         } else {
             let Promise { model, property, .. } = promise;
             judgement.unjudged = Some(format!("the system promises {property} {model}, which causet can't check yet"));
         }
     }
+    judgement.untested.take_if(|_| is_tested);
     // Any property would hold for a program that never answers.
     if !system.clients_retry() && !performed.iter().any(|of| matches!(of.outcome, Response::Ok(_))) {
         for result in judgement.results.iter_mut().filter(|result| result.answer == Answer::Holds) {
@@ -187,7 +192,9 @@ pub fn judged_history(system: &dyn System, observed: &Observed, result: &CheckRe
     alike.filter_map(|(_, part)| part.ok()).find(is_same)
 }
 
-fn judge_history(promise: &Promise, part: Result<History, String>, shrink: Shrink, judgement: &mut Judgement) {
+/// Returns whether the part has tested anything.
+fn judge_history(promise: &Promise, part: Result<History, String>, shrink: Shrink, judgement: &mut Judgement) -> bool {
+    let mut is_tested = false;
     let about = Circumstances { property: promise.property, model: promise.model, ..Circumstances::default() };
     let result = part.and_then(|history| {
         if history.is_empty() {
@@ -203,9 +210,15 @@ fn judge_history(promise: &Promise, part: Result<History, String>, shrink: Shrin
             start_is_known: true,
             ..Query::default()
         };
-        let outcome = causet_checkers::prepare(&history, &query)
-            .and_then(|prepared| prepared.check(query.property))
-            .map_err(|error| error.to_string())?;
+        let prepared = causet_checkers::prepare(&history, &query).map_err(|error| error.to_string())?;
+        let outcome = prepared.check(query.property).map_err(|error| error.to_string())?;
+        let holds = matches!(outcome.verdict, causet_checkers::verdict::Verdict::Holds(_));
+        match prepared.open_question(query.property).filter(|question| holds && question.cause == Doubt::NothingTested)
+        {
+            Some(question) => judgement.untested = Some(question.text),
+            None => is_tested = true,
+        }
+
         let about =
             Circumstances { partitions: outcome.partitions as u64, undecided: &outcome.unknown, ..about.clone() };
         if !outcome.violated.is_empty() || matches!(outcome.verdict, causet_checkers::verdict::Verdict::Violated(_)) {
@@ -227,6 +240,7 @@ fn judge_history(promise: &Promise, part: Result<History, String>, shrink: Shrin
         Ok(result) => judgement.results.push(result),
         Err(message) => judgement.wrong.push((JudgedBy::History, promise.property, message)),
     }
+    is_tested
 }
 
 /// The first event at which a node's own logical clocks differ from the true ones. Both count the same events, so
@@ -286,7 +300,7 @@ mod tests {
                 operations.begin(NodeId(*client), &operation, 10 * at as u64);
                 operations.complete(NodeId(*client), Response::Ok(output), 10 * at as u64 + 5);
             }
-            let mut judgement = Judgement { results: Vec::new(), wrong: Vec::new(), unjudged: None };
+            let mut judgement = Judgement { results: Vec::new(), wrong: Vec::new(), unjudged: None, untested: None };
             for (promise, part) in parts(PROMISES, operations.performed()) {
                 judge_history(promise, part, Shrink::Off, &mut judgement);
             }

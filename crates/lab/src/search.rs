@@ -32,6 +32,8 @@ pub struct SearchResult {
     pub unknown: Vec<u64>,
     /// The number of seeds whose history was not checked, and the reason.
     pub unjudged: Option<(u64, String)>,
+    /// The number of seeds whose history tested nothing.
+    pub untested: u64,
     /// For each kind of fault: the number of seeds that planned it, and how often it was active.
     pub faults: BTreeMap<&'static str, (u64, u64)>,
 }
@@ -89,6 +91,7 @@ pub fn search(
         if judgement.answer() == Answer::Unknown {
             found.unknown.push(seed);
         }
+        found.untested += u64::from(judgement.untested.is_some());
         if let Some(why) = judgement.unjudged {
             found.unjudged.get_or_insert((0, why)).0 += 1;
         }

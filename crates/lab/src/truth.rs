@@ -55,6 +55,49 @@ pub fn parse(text: &str) -> Result<Truth, String> {
     Ok(truth)
 }
 
+/// What a run has violated apart from the promise about its history: an invariant, or liveness.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub struct RunViolation {
+    /// The name of the invariant, or `liveness`.
+    pub property: String,
+    /// What happened.
+    pub detail: String,
+    /// The names of the servers and clients of the run.
+    pub nodes: Vec<String>,
+}
+
+/// The first such violation in a `truth.json`, if it can be read and has one.
+pub fn violation(text: &str) -> Option<RunViolation> {
+    #[derive(Deserialize)]
+    struct Judged {
+        nodes: Vec<String>,
+        verdict: Verdict,
+        #[serde(default)]
+        breaches: Vec<Breach>,
+    }
+
+    /// It has these fields only if it is a violation.
+    #[derive(Deserialize)]
+    struct Verdict {
+        by: String,
+        property: String,
+        detail: String,
+    }
+
+    #[derive(Deserialize)]
+    struct Breach {
+        node: String,
+        invariant: String,
+    }
+
+    let Judged { nodes, verdict, breaches } = serde_json::from_str(text).ok()?;
+    if verdict.by != crate::JudgedBy::History.id() {
+        return Some(RunViolation { property: verdict.property, detail: verdict.detail, nodes });
+    }
+    let Breach { node, invariant } = breaches.into_iter().next()?;
+    Some(RunViolation { detail: format!("{node} violated `{invariant}`"), property: invariant, nodes })
+}
+
 /// Whether a `truth.json` can be read, and lists a step that violated an invariant.
 #[doc(hidden)]
 pub fn has_breaches(path: &Path) -> bool {

@@ -7,7 +7,6 @@ import json
 import os
 import threading
 import time
-import warnings
 from collections.abc import Callable
 from concurrent.futures import ThreadPoolExecutor
 from dataclasses import dataclass
@@ -257,21 +256,21 @@ def test_only_a_verdict_on_something_passes() -> None:
     recorder.assert_holds(model="kv", model_options={"initial": "nobody wrote this"})
 
 
-@pytest.mark.parametrize(("taken", "warns"), [((1, 2), False), ((2, 1), True)])
-def test_a_queue_warns_if_it_is_not_in_order(taken: tuple[int, int], warns: bool) -> None:
+def test_a_queue_needs_a_name_that_says_whether_its_order_counts() -> None:
     recorder = causet.Recorder()
     ann = recorder.client("ann")
     for value in (1, 2):
         with ann.call("enqueue", input=value) as call:
             call.ok()
-    for value in taken:
+    for value in (2, 1):
         with ann.call("dequeue") as call:
             call.ok(value)
 
-    with warnings.catch_warnings(record=True) as seen:
-        warnings.simplefilter("always")
+    recorder.assert_holds(model="unordered-queue")
+    with pytest.raises(AssertionError, match="got violated"):
+        recorder.assert_holds(model="fifo-queue")
+    with pytest.raises((AssertionError, causet.CausetError), match="`queue` is ambiguous"):
         recorder.assert_holds(model="queue")
-    assert ["fifo-queue" in str(warning.message) for warning in seen] == [True] * warns
 
 
 def test_a_kept_history_states_its_unit_of_time(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:

@@ -43,13 +43,16 @@ pub(in crate::cli) struct Arguments {
     /// in the traces allow
     #[arg(long, value_name = "DURATION|auto|traces", value_parser = clocks, conflicts_with = "order")]
     clock_uncertainty: Option<OperationOrder>,
-    /// Order operations by their timestamps, even if the lines are in another order (time), or only by happens-before
-    /// in the traces (causal)
+    /// Order operations by their timestamps, even if the lines are in another order (time), events by their lines,
+    /// even if their times run backwards (lines), or only by happens-before in the traces (causal)
     #[arg(long, value_enum, value_name = "BY")]
     order: Option<OrderArgument>,
     /// Merge all histories by timestamp and check them as one, for example if each client wrote its own file
     #[arg(long)]
     merge: bool,
+    /// Check each history alone, even if the files are of different clients
+    #[arg(long, conflicts_with = "merge")]
+    no_merge: bool,
     /// How long to minimize a counterexample; auto takes about a second
     #[arg(long, value_enum, default_value_t = ShrinkArgument::Auto, value_name = "HOW")]
     shrink: ShrinkArgument,
@@ -80,6 +83,7 @@ pub(in crate::cli) struct Arguments {
 #[derive(Clone, Copy, Debug, ValueEnum)]
 enum OrderArgument {
     Time,
+    Lines,
     Causal,
 }
 
@@ -163,8 +167,10 @@ impl Arguments {
         let context =
             context.clone().searching(&mut period, &inputs.paths).configured(&loaded).with_reading(|reading| {
                 reading.merges = self.merge;
-                if matches!(self.order, Some(OrderArgument::Time)) {
-                    reading.mapping = loaded.config.history.ordered_by_time();
+                match self.order {
+                    Some(OrderArgument::Time) => reading.mapping = loaded.config.history.ordered_by_time(),
+                    Some(OrderArgument::Lines) => reading.mapping = loaded.config.history.ordered_by_lines(),
+                    Some(OrderArgument::Causal) | None => {}
                 }
             });
         let options = CheckOptions {
@@ -176,6 +182,7 @@ impl Arguments {
             },
             fail_fast: self.fail_fast,
             lenient: self.lenient,
+            are_separate: self.no_merge,
             order: match self.order {
                 Some(OrderArgument::Causal) => OperationOrder::Causal,
                 _ => self.clock_uncertainty.clone().unwrap_or_default(),

@@ -134,7 +134,8 @@ fn convert(
         let refused =
             pipeline::convert(&data, format, &rules, open, context).map_err(|message| format!("{name}: {message}"))?;
         file.map_or(Ok(()), ConvertedFile::finish).map_err(|error| format!("{name}: {error}"))?;
-        code = with_losses(code, &name, refused > 0, (args, &data));
+        let drops_fields = matches!(format.writes, Writes::History(_)) && data.has_doubtful_fields(context);
+        code = with_losses(code, &name, refused > 0 || drops_fields, (args, &data));
     }
     Ok(code)
 }

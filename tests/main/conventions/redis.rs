@@ -22,7 +22,7 @@ fn each_command_has_its_rule() {
         ("INCR k -> 7 | INCR k", "8", "7"),
         ("SET k 1 | APPEND k 2 -> 2 | INCR k -> 13 | GET k", "13", "12"),
         ("SET k a | EXISTS k", "1", "0"),
-        ("DEL k | DEL k", "0", "1"),
+        ("SET k a | GET k -> a | DEL k | DEL k", "0", "1"),
         ("SET k 1.1 | SET k 1.10 | GET k", "\"1.10\"", "\"1.1\""),
         ("SET k 1 | SET k 2\nINCR k -> [true,3] @batch=2 @op=MULTI | GET k", "3", "2"),
         ("SET k a | DEL k", "1", "2"),

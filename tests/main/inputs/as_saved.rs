@@ -134,7 +134,10 @@ fn a_recorder_states_nanoseconds_in_its_first_line() {
     ]);
     desk.run("check ns.jsonl --unknown-fields deny").exits(1).says("had completed 50 ns earlier");
     desk.run("check ns.jsonl --unknown-fields deny --config mapped.toml").exits(1).says("had completed 50 ns earlier");
-    desk.run("check ms.jsonl").exits(1).says("had completed earlier").says("if `time_unit` does not matter");
+    desk.run("check ms.jsonl --unknown-fields warn")
+        .exits(1)
+        .says("had completed earlier")
+        .says("if `time_unit` does not matter");
 }
 
 #[test]

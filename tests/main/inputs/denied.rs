@@ -220,7 +220,7 @@ fn every_report_has_the_condition() {
         let folder = Desk::with(&[("h", history.as_bytes()), ("causet.toml", b"[check]\ninputs = 'h'".as_slice())]);
         for report in ["text", "json", "ndjson", "junit", "sarif", "github", "html"] {
             for command in ["check h", "gate"] {
-                let command = format!("{command} --report {report}=out");
+                let command = format!("{command} --unknown-fields warn --report {report}=out");
                 folder.run(&command).exits(code);
                 let written = folder.read("out");
                 assert!(written.contains("if `cf` does not matter"), "{command}: {written}");
@@ -262,7 +262,8 @@ fn init_shows_each_field_and_sets_no_guess() {
         "# roles.\"if_absent\" = \"if-absent\"",
     ];
     folder.run("init --from h").exits(0).says_all(&shown);
-    folder.run("convert h --to jsonl").exits(0).says("not converted: `cf`");
+    folder.run("convert h --to jsonl").exits(3).says("not converted: `cf`");
+    folder.run("convert h --to jsonl --lenient").exits(0).says("not converted: `cf`");
     let table = Desk::with(&[("t", b"client,op,key,value,start,end,cf\n1,put,k,1,0,5,a\n2,get,k,,6,9,a\n")]);
     table.run("init --from t").exits(0).says("# ignore = [\"cf\"]");
     folder.run("gate").exits(3).says("`cf` and `if_absent`");

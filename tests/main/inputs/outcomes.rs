@@ -17,11 +17,13 @@ fn verdict(data: &str, top: &str, rest: &str) -> Answer {
     causet_pipeline::gate(&plan, &Inputs::default(), &Context::default()).answer().unwrap()
 }
 
-/// Without `deny`, a gate believes the status, and names the field that it has not read.
+/// With `warn`, a gate believes the status, and names the field that it has not read. By default, it asks.
 fn assert_holds_unless_it_matters(data: &str, field: &str) {
-    let folder = Desk::with(&[("data", data.as_bytes()), ("causet.toml", RATE.as_bytes())]);
+    let warn = format!("unknown-fields = 'warn'\n{RATE}");
+    let folder = Desk::with(&[("data", data), ("causet.toml", RATE), ("warn.toml", &warn)]);
     for verb in ["gate data", "analyze data --fail-on high"] {
-        folder.run(verb).exits(0).says(&format!("{field}` does not matter"));
+        folder.run(verb).exits(3).says(&format!("{field}`"));
+        folder.run(&format!("{verb} --config warn.toml")).exits(0).says(&format!("{field}` does not matter"));
     }
 }
 
@@ -337,10 +339,11 @@ fn a_verdict_names_the_fields_that_it_rests_on() {
         ("type.toml", absent("error.type")),
     ];
     let folder = Desk::with(&files);
-    folder.run("analyze data --fail-on high").exits(0);
+    folder.run("analyze data").exits(0).says("`region`");
+    folder.run("analyze data --fail-on high").exits(3).says("`region`");
     folder.run("analyze data --fail-on high --config deny.toml").exits(3).says("`region`");
-    folder.run("gate -q").exits(0).says("< 10%, if `region` does not matter");
-    folder.run("gate --report json").exits(0).says("holds if `region` does not matter");
+    folder.run("gate -q --unknown-fields warn").exits(0).says("< 10%, if `region` does not matter");
+    folder.run("gate --report json --unknown-fields warn").exits(0).says("holds if `region` does not matter");
     folder.run("gate --unknown-fields deny").exits(3).says("ignore = [\"region\"]");
     folder.run("gate --unknown-fields deny --ignore-field region").exits(0).omits("region");
     folder.run("gate --config absent.toml").exits(0).says("if `tenant` is rightly absent");

@@ -76,7 +76,7 @@ fn init_proposes_a_mapping_that_reads_the_file() {
 fn a_field_that_could_change_the_verdict_is_named() {
     let check = |pairs: &[(&str, &str)], code: i32, texts: &[&str]| {
         let text = pairs.iter().fold(STALE.to_owned(), |text, (from, to)| text.replace(from, to));
-        Desk::with(&[("h", text.as_bytes())]).run("check h").exits(code).says_all(texts).text
+        Desk::with(&[("h", text.as_bytes())]).run("check h --unknown-fields warn").exits(code).says_all(texts).text
     };
     check(&[("input", "payload"), ("output", "payload")], 3, &["`payload` is not understood"]);
     check(&[("\"key\"", "\"slot\"")], 1, &["if `slot` does not matter"]);
@@ -128,7 +128,7 @@ fn outcomes_and_units_are_found_wherever_a_recorder_has_them() {
         format!("process,f,input,output,{times}\na,write,1,,{write}\nb,read,,null,{read}\n")
     };
     for (text, code, said) in [
-        (late, 0, "1 pending"),
+        (late, 3, "1 pending"),
         (result, 0, "the result `timeout`"),
         (zero.to_owned(), 0, "holds"),
         (table("start_ms,latency", "100,50", "110,10"), 0, "holds"),
@@ -150,7 +150,7 @@ fn outcomes_and_units_are_found_wherever_a_recorder_has_them() {
             0,
             "holds",
         ),
-        (table("start,end,id", "1,2,x", "3,4,x"), 1, "if `id` does not matter"),
+        (table("start,end,id", "1,2,x", "3,4,x"), 3, "if `id` does not matter"),
         (table("start,latency", "1700000000.1,50", "1700000005.1,10"), 2, "`latency` has no unit"),
     ] {
         Desk::with(&[("x", text.as_bytes())]).run("check x").exits(code).says(said);
@@ -174,7 +174,7 @@ fn different_values_never_become_one_without_a_word() {
     for (text, config, code, said) in [
         (stale(rounded, rounded), "", 2, "lost the last digits"),
         (json.clone(), "", 2, "lost the last digits"),
-        (json.replace(rounded, "1"), "", 0, "holds"),
+        (json.replace(rounded, "1"), "", 3, "1 operation"),
         (stale("1152921504606846977", "1152921504606846978"), "", 1, "violated"),
         (json.replace(&format!("[0,{rounded}]"), &format!(r#"{{"id":{rounded}}}"#)), "", 2, "lost the last digits"),
         (stale("1200.5", "1.2005E+03"), "", 0, "holds"),

@@ -13,8 +13,9 @@ fn history(operations: &[&str]) -> String {
     operations.iter().enumerate().map(line).collect::<String>().replace('\'', "\"")
 }
 
+/// Checks with `unknown-fields = "warn"`, under which only a field that looks like a condition or an outcome gives unknown.
 pub(super) fn check(operations: &[&str], (config, options): (&str, &str), code: i32, texts: &[&str]) -> String {
-    let (history, config) = (history(operations), format!("[history]\n{config}\n"));
+    let (history, config) = (history(operations), format!("unknown-fields = 'warn'\n[history]\n{config}\n"));
     let folder = Desk::with(&[("h", history.as_bytes()), ("causet.toml", config.as_bytes())]);
     folder.run(&format!("check h {options}")).exits(code).says_all(texts).text
 }
@@ -120,7 +121,7 @@ fn deletes_are_checked_wherever_their_results_are() {
     ];
     for (hit, miss) in shapes {
         let (put, found, missed) = ("put 'input':4", &*format!("delete {hit}"), &*format!("delete {miss}"));
-        check(&[put, found, put, found], PLAIN, 0, &[]);
+        check(&[put, found, put, found], PLAIN, 3, &["nothing was tested"]);
         check(&[put, found, found], PLAIN, 3, &["`deletes=found`"]);
         for (operations, code) in [(&[put, found, missed][..], 0), (&[put, found, missed, found], 1)] {
             if hit.starts_with("'output'") {
@@ -233,7 +234,7 @@ fn results_are_checked_or_named() {
     let twice = ["put 'input':4", "delete 'output':true", "delete 'output':true"];
     check(&twice, "", 3, &["`deletes=found`"]);
     check(&twice, "--model-option deletes=found", 1, &[]);
-    check(&twice, "--model-option deletes=ignored", 0, &[]);
+    check(&twice, "--model-option deletes=ignored", 3, &["nothing was tested"]);
     check(&["put 'input':4", "delete 'output':false"], "", 1, &[]);
     check(&["put 'input':4", "delete 'output':1", "delete 'output':0"], "", 0, &[]);
     check(&["put 'input':4", "remove 'output':4", "remove 'output':4"], "", 3, &["`deletes=previous`"]);

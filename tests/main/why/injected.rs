@@ -90,8 +90,9 @@ fn a_run_in_an_archive_is_checked_once_and_as_in_its_folder() {
         .map(|name| (format!("run/{name}"), fs::read(folder.join("run").join(name)).unwrap()));
     let files: Vec<(&str, &[u8])> = files.iter().map(|(name, bytes)| (&**name, &bytes[..])).collect();
     let other = [&files[..], &[("other.jsonl", files[1].1)]].concat();
+    // The run has violated an invariant too.
     for (archive, results) in
-        [(zip(&files), 1), (tarball(&files), 1), (zip(&[other[4], other[0], other[2], other[3], other[1]]), 2)]
+        [(zip(&files), 2), (tarball(&files), 2), (zip(&[other[4], other[0], other[2], other[3], other[1]]), 3)]
     {
         folder.write("x", archive);
         let report = violated(&folder, "check x");

@@ -61,7 +61,7 @@ fn an_invariant_is_explained_although_the_history_holds() {
         &folder,
         "simulate raft --mutant ack-before-fsync --faults none --ops 20 --duration 1s --seed 1 --out run",
     );
-    folder.run("why run").exits(0).prints(&report.why_invariants[0].summary).prints("step: at");
+    folder.run("why run").exits(1).prints(&report.why_invariants[0].summary).prints("step: at");
 }
 
 #[test]

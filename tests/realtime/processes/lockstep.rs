@@ -38,9 +38,7 @@ fn a_violation_is_shrunk_and_replayed_only_on_request() {
         assert!(desk.read(format!("out/{file}")) == desk.read(format!("again/{file}")), "{file} differs");
     }
     desk.run("simulate --replay out/run.toml --bin python3 -- lists.py none").exits(0);
-    desk.run("simulate --replay out/run.toml --bin python3 -- lists.py read-only")
-        .exits(0)
-        .says("nothing was tested in");
+    desk.run("simulate --replay out/run.toml --bin python3 -- lists.py read-only").exits(0).says("no write");
 
     desk.write("lists.py", "open('started', 'w')");
     desk.run("check out --property strict-serializable").exits(1);

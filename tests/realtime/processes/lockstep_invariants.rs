@@ -217,3 +217,13 @@ fn an_ordinary_node_is_sent_to_run() {
     let desk = Desk::with(&[("plain.py", include_str!("../../../testdata/field/nodes/plain.py"))]);
     desk.run("simulate --bin python3 --nodes 1 -- plain.py").exits(2).says("causet run --bin").omits("flush");
 }
+
+#[test]
+fn nodes_must_agree_in_real_time_too() {
+    skip_without!(&["python3"]);
+    let desk = desk();
+    let run = "run --bin python3 --workload lin-kv --faults none --duration 2s --settle 100ms --out out -- store.py";
+    desk.run(format!("{run} disagrees").as_str()).exits(1).says_all(&["agree heartbeat", "had reported"]);
+    desk.run("check out").exits(1).says("agree heartbeat");
+    desk.run(run).omits("agree heartbeat");
+}

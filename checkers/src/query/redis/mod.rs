@@ -14,7 +14,7 @@ pub use plain::PlainHistory;
 use super::Prepared;
 use super::rounds::AFTER_VIOLATION;
 use crate::budget::{Budget, Shrink};
-use crate::history::commands::{EXISTS, EXPIRE, REMOVE, UNKNOWN_WRITE, is_command, is_cumulative, is_plain};
+use crate::history::commands::{is_command, is_cumulative};
 use crate::history::{History, Value};
 use crate::models::redis::{Premises, RedisString};
 use crate::models::{AnyModel, ModelEntry, Options};
@@ -86,17 +86,6 @@ impl Prepared<'_> {
             1 => Some("1 miss taken for an expiry, and not checked".to_owned()),
             count => Some(format!("{count} misses taken for expiries, and not checked")),
         }
-    }
-
-    /// Whether there are conditional or computing commands, but no result that could have been wrong.
-    #[doc(hidden)]
-    pub fn has_only_untested_commands(&self) -> bool {
-        // A script has a cause of its own, which names its span.
-        let is_unconditional =
-            |function: &str| is_plain(function) || matches!(function, REMOVE | EXPIRE | EXISTS | UNKNOWN_WRITE);
-        self.checks_commands()
-            && self.history.functions().iter().any(|function| is_command(function) && !is_unconditional(function))
-            && self.observes_nothing()
     }
 
     /// Names what would explain a violation on a correct server, although no span can show it.

@@ -100,7 +100,8 @@ impl Consistency {
         let properties = if follows_promises { CheckOptions::default().properties } else { options.properties.clone() };
         let options = &CheckOptions { properties, ..options.clone() };
 
-        let reports = Reports(CheckOptions { steps: options.steps.or(Some(STEPS)), ..options.clone() });
+        let reports =
+            Reports(CheckOptions { steps: options.steps.or(Some(STEPS)), is_segment: true, ..options.clone() });
         // Without real time, the order within each process relates the keys.
         let is_per_key = !reports.has_exact_clocks()
             || options.property_ids().filter_map(properties::find).any(|it| it.time == TimeUse::None);

@@ -1,6 +1,7 @@
 //! Every field of a history that nothing reads, and every meaning that is only a guess.
 //!
-//! Only the format and the user can excuse a field. Its name and its values decide nothing but what is proposed for it.
+//! Only the format and the user can excuse a field. Its name and its values decide what is proposed for it, and whether the
+//! default policy asks about it.
 //!
 //! Recorded histories may have `attempts`, `span_id` and `level`. Jepsen's operations may have `index`, and `error` or
 //! `exception` in a `fail` or `info`; of `[history]`, only `ignore` and `key` apply to EDN. Guesses include roles that
@@ -17,6 +18,7 @@ use crate::text::names::{covers, field, word};
 use causet_checkers::Promised;
 use causet_checkers::history::{Declaration, Value};
 use causet_checkers::order::Sort;
+use causet_checkers::vocabulary::fields::HARMLESS;
 use causet_checkers::vocabulary::is_among;
 use causet_checkers::vocabulary::ranges::{LISTS, RANGE_DELETES};
 use std::collections::BTreeMap;
@@ -172,6 +174,7 @@ impl Inventory {
                 // Beside valid promises, this one is misspelled, and its operation may be a weak one.
                 _ if self.has_promises && path == Declaration::PROMISE => UnreadKind::Suspect,
                 (None, Some(_)) => UnreadKind::Guessed,
+                (None, None) if key.is_none() || is_among(path, HARMLESS) => UnreadKind::Harmless,
                 (None, None) => UnreadKind::Plain,
             };
             let line = doubt.map_or(sighting.first, |(_, at)| at).line;

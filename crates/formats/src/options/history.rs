@@ -293,6 +293,17 @@ impl HistoryMapping {
         self.order == Some(EventOrder::Time)
     }
 
+    /// Whether the user has said what orders events.
+    pub fn states_order(&self) -> bool {
+        self.order.is_some()
+    }
+
+    /// The same mapping for events that are ordered by their lines, whatever their times say.
+    #[must_use]
+    pub fn ordered_by_lines(self) -> Self {
+        Self { order: Some(EventOrder::Lines), ..self }
+    }
+
     /// The same mapping for events that are ordered by their times.
     #[must_use]
     pub fn ordered_by_time(self) -> Self {

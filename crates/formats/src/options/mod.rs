@@ -53,10 +53,12 @@ impl ReadOptions {
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Deserialize, Serialize)]
 #[serde(rename_all = "kebab-case")]
 pub enum UnknownFields {
-    /// The verdict names the field as its condition.
+    /// The verdict is unknown, unless the field is known to be harmless.
     #[default]
+    Ask,
+    /// The verdict names the field as its condition.
     Warn,
-    /// The verdict is unknown.
+    /// The verdict is unknown, also for harmless fields and for guessed roles.
     Deny,
 }
 

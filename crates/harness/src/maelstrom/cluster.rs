@@ -287,6 +287,7 @@ impl ClusterUnderTest for MaelstromCluster {
             router,
             has_delayed: Condvar::new(),
             node_failure: OnceLock::new(),
+            agreements: Mutex::default(),
             surroundings: surroundings.clone(),
         });
         self.network = Some(network.clone());
@@ -350,6 +351,10 @@ impl ClusterUnderTest for MaelstromCluster {
 
     fn health(&self) -> Result<(), String> {
         self.router().health()
+    }
+
+    fn violated_invariant(&self) -> Option<crate::runner::ViolatedInvariant> {
+        lock(&self.network().agreements).violation.clone()
     }
 
     /// Who asks for power losses expects the data to be on the disks.

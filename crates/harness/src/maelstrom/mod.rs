@@ -7,6 +7,7 @@
 
 #![expect(clippy::disallowed_methods, reason = "real processes need a real clock and threads")]
 
+mod agreements;
 mod cluster;
 mod consumer;
 mod latency;

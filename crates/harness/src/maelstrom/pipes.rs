@@ -25,6 +25,8 @@ pub(super) struct Network {
     pub has_delayed: Condvar,
     /// The first node that has ended, or has not come up.
     pub node_failure: OnceLock<ClusterFailure>,
+    /// What the nodes of a lockstep program have reported with `agree`.
+    pub agreements: Mutex<super::agreements::Agreements>,
     pub surroundings: Surroundings,
 }
 

@@ -200,6 +200,11 @@ pub trait ClusterUnderTest: Sync {
         Vec::new()
     }
 
+    /// The first violation of an invariant that the servers report themselves; asked once, after the final reads.
+    fn violated_invariant(&self) -> Option<ViolatedInvariant> {
+        None
+    }
+
     /// Starts a crashed node again.
     fn restart(&self, _node: usize) -> Result<(), String> {
         Err(format!("{} can't be restarted", self.name()))
@@ -280,6 +285,15 @@ pub trait ClientConnection {
     fn complete_input(&mut self, _operation: &mut ClientOperation, _timeout: Duration) -> Result<(), CallError> {
         Ok(())
     }
+}
+
+/// A violation that no operation shows.
+#[derive(Clone, Debug, PartialEq, Eq, serde::Serialize, serde::Deserialize)]
+pub struct ViolatedInvariant {
+    /// The invariant, such as `agree leader`.
+    pub name: String,
+    /// What happened.
+    pub detail: String,
 }
 
 /// Why an operation has no output. If in doubt, it is `Unknown`: a wrong `Failed` is a false alarm.

@@ -1,5 +1,6 @@
 //! `history.jsonl` and `faults.json` of a run. Their times are nanoseconds since its start.
 
+use super::cluster::ViolatedInvariant;
 use super::recorded::Recorded;
 use crate::formats::input::again;
 use crate::formats::json_text;
@@ -67,6 +68,9 @@ pub struct RunManifest {
     /// How a server has failed after its restart, which violates `recovers`.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub failed_recovery: Option<String>,
+    /// The first invariant that the nodes have reported, and violated.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub violated_invariant: Option<ViolatedInvariant>,
 }
 
 impl RunManifest {

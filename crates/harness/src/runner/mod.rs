@@ -49,7 +49,7 @@ pub mod workloads;
 pub use causet_platform::child::{ChildProcess, ProcessPipes};
 pub use clock::RunClock;
 pub use cluster::LeaderTrouble;
-pub use cluster::{CallError, ClientConnection, ClusterUnderTest, OperationCall, Surroundings};
+pub use cluster::{CallError, ClientConnection, ClusterUnderTest, OperationCall, Surroundings, ViolatedInvariant};
 pub use cluster::{ClusterFailure, Role};
 pub use disruption::Disruption;
 pub use files::{

@@ -48,6 +48,8 @@ pub struct Conducted {
     pub claim: Arc<RunClaim>,
     /// How a server has failed after its restart.
     pub failed_recovery: Option<String>,
+    /// What the servers have violated by their own reports.
+    pub violated_invariant: Option<super::cluster::ViolatedInvariant>,
     pub node_warnings: Vec<String>,
     pub logs: ServerLogs,
     /// Whether the servers have exported spans of their own.
@@ -132,6 +134,7 @@ fn attempt(
     operations.order_by_number(|recorded| recorded.performed.call_ns);
     let mut summary = LiveRun { coverage, ..stage.summary(&manifest, &operations) };
     manifest.failed_recovery = stage.take_failed_recovery();
+    manifest.violated_invariant = cluster.violated_invariant();
     let logs = std::mem::take(&mut *lock(&stage.logs));
     let node_warnings = cluster.node_warnings();
     let mut failures: Vec<String> = lock(&stage.failure).take().into_iter().collect();
@@ -159,6 +162,7 @@ fn attempt(
         caveats,
         claim,
         failed_recovery: manifest.failed_recovery,
+        violated_invariant: manifest.violated_invariant,
         node_warnings,
         logs,
         has_server_spans: !span_files.is_empty(),

@@ -93,10 +93,15 @@ pub(crate) fn note(report: &mut Report, context: &Context) {
 
 /// The `truth.json` beside a file of a simulated run.
 fn truth_beside(file: &Path) -> Option<Result<Truth, String>> {
+    Some(truth_text(file)?.and_then(|text| truth::parse(&text)))
+}
+
+/// Its content.
+pub(super) fn truth_text(file: &Path) -> Option<Result<String, String>> {
     let path = file.with_file_name(TRUTH_FILE);
     let content =
         [HISTORY_FILE, TRACES_FILE].iter().any(|name| is_named(file, name)).then(|| again::content(&path))??;
-    Some(content.and_then(|bytes| truth::parse(&String::from_utf8_lossy(&bytes))))
+    Some(content.map(|bytes| String::from_utf8_lossy(&bytes).into_owned()))
 }
 
 fn apply(truth: &Truth, result: &mut CheckResult) {

@@ -12,13 +12,13 @@ use causet_report::outcome::{Answer, CheckResult, Violation};
 const MAX_CHECKS: usize = 1_000;
 const MAX_OPERATIONS: usize = 5_000_000;
 
-/// Adds one counterexample for each further anomaly of each key. Returns a warning if there may be more.
+/// Adds one counterexample for each further anomaly of each key. Returns whether there are no more.
 pub(super) fn add_anomalies(
     result: &mut CheckResult,
     history: &History,
     shrink: Shrink,
     check: impl Fn(&History, Shrink) -> Option<CheckResult>,
-) -> Option<String> {
+) -> bool {
     let mut rest = history.clone();
     let mut latest = result.counterexamples.clone();
 
@@ -36,18 +36,12 @@ pub(super) fn add_anomalies(
         }
         match next {
             Some(next) if next.is_violated_as_recorded() => latest = next.counterexamples,
-            Some(next) if matches!(next.answer, Answer::Holds | Answer::Empty) => return None,
+            Some(next) if matches!(next.answer, Answer::Holds | Answer::Empty) => return true,
             _ => break,
         }
         latest.iter().for_each(|example| add_if_new(example, result));
     }
-
-    let count = rest.pending() - history.pending();
-    Some(format!(
-        "{}: the search for further anomalies stopped after {}, so an accepted anomaly may hide another",
-        result.property,
-        causet_report::units::counted(count as u64, "wrong result")
-    ))
+    false
 }
 
 /// The failed operation; in a cycle, where none is more to blame than the others, all but the context.

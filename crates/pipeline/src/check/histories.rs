@@ -2,23 +2,24 @@
 
 use super::clocks::KnownOrder;
 use super::faults;
-use super::merge::{SingleClients, runs_backwards};
+use super::merge::in_order_of_time;
 use super::promises::{levels_of, with_promises_of};
+use super::readings::{ClientFiles, runs_backwards, weigh_times};
 use super::redact::redacted;
 use super::request::{CheckOptions, Source, known_as};
-use super::results::{STRONGEST, add_hidden_anomalies, explain, has_nothing_for, judge};
+use super::results::{STRONGEST, add_hidden_anomalies, ask_open_question, explain, has_nothing_for, judge};
 use super::silence::SilenceCheck;
 use super::suggest::renamed;
-use super::unread::{deny_untested, obstacle};
+use super::unread::obstacle;
 use super::why::{Checked, Surroundings};
 use super::workload::Workload;
-use crate::inputs::read::read_streams;
+use crate::inputs::read::{can_be_read_only_once, read_places, read_streams};
 use crate::{Context, Data, Done, Inputs, Limits};
 use causet_checkers::budget::{Budget, CheckStage, Stages};
 use causet_checkers::history::{History, Value};
 use causet_checkers::models::{self, Options};
 use causet_checkers::order::Sort;
-use causet_checkers::{Clocks, Prepared, Query, prepare, properties};
+use causet_checkers::{Clocks, Doubt, Prepared, Query, prepare, properties};
 use causet_formats::{input, json_value};
 use causet_gate::config::FailOn;
 use causet_platform::external::{ModelProgram, ModelSession};
@@ -29,8 +30,8 @@ use causet_why::CheckedAs;
 use std::collections::BTreeSet;
 use std::path::Path;
 
-pub(crate) const RUNS_BACKWARDS: &str =
-    "times run backwards, but the lines are the order of the events; if logs were concatenated, use --order time";
+/// The formats that have no times, and so no property of real time.
+const UNTIMED_FORMATS: [&str; 4] = ["plume", "awdit", "dbcop", "cobra"];
 
 /// Checks each history, and the operations of all traces together.
 pub fn check(data: &Data, options: &CheckOptions, context: &Context) -> Report {
@@ -43,6 +44,7 @@ pub fn check(data: &Data, options: &CheckOptions, context: &Context) -> Report {
         }
         options.history(history, data.merged.as_ref().unwrap_or(&data.inputs[*input]), data, context, &mut report);
     }
+    options.weigh_clients_in(data, 0, context, &mut report);
     let others = options.without_traces_of_runs(data);
     let unchecked = others.as_ref().unwrap_or(data);
     if !unchecked.traces.is_empty() {
@@ -88,6 +90,9 @@ pub fn check(data: &Data, options: &CheckOptions, context: &Context) -> Report {
             };
             recorded.as_ref().unwrap_or(options).spans(&data.spans, traces, context, &mut report);
         }
+        if let [only] = &data.traces[..] {
+            options.add_simulated_violation(&only.path, None, &mut report);
+        }
     }
     if context.stopped().is_none() {
         faults::note(&mut report, context);
@@ -97,15 +102,12 @@ pub fn check(data: &Data, options: &CheckOptions, context: &Context) -> Report {
 }
 
 /// Reads and checks one input after the other, so that only one is in memory. Rotated files count as one input. `done`
-/// receives a report with the errors in the paths, and then the report of each input.
+/// receives a report with the errors in the paths, and then the report of each input by itself.
 pub fn check_each(inputs: &Inputs, options: &CheckOptions, context: &Context, mut done: impl FnMut(&Report)) -> Report {
     let (places, errors) = input::expand(&inputs.paths, &inputs.ignore, &|| context.stopped().is_none());
     let mut report = Report { errors, ..Report::new("check") };
     done(&report);
-    let last = options.check_places(&places, inputs, context, |part| {
-        done(&part);
-        report.append(part);
-    });
+    let last = options.check_places(&places, inputs, context, &mut report, done);
     // Freeing a long history takes a tenth of the time, which the report need not wait for.
     rayon::spawn(move || drop(last));
 
@@ -119,7 +121,6 @@ pub fn check_each(inputs: &Inputs, options: &CheckOptions, context: &Context, mu
     if !is_complete && report.results.iter().all(|result| result.answer != Answer::Unknown) {
         report.cause = context.stopped().or(report.cause.take());
     }
-    deny_untested(&mut report, context);
     report
 }
 
@@ -130,27 +131,43 @@ impl CheckOptions {
         places: &[input::InputPlace],
         how: &Inputs,
         context: &Context,
-        mut done: impl FnMut(Report),
+        report: &mut Report,
+        mut done: impl FnMut(&Report),
     ) -> Option<Data> {
         let context = &self.reading(context);
-        let mut clients = SingleClients::default();
+        let (mut clients, first, mut last) = (ClientFiles::default(), report.results.len(), None);
         let mut request = self.clone();
         request.traces.extend(super::why::files_with_traces(places));
         let places = &self.once_for_each_run(places);
         for (at, data) in read_streams(places, how, context).enumerate() {
             let progress = if places.len() > 1 { Done::Items(at as u64, places.len() as u64) } else { Done::Begun };
             context.at("checking", progress);
-            let mut report = crate::check(&data, &request, context);
-            for (input, history) in data.histories.iter().filter(|_| data.merged.is_none()) {
-                let warning = Vec::from_iter(clients.warning(history));
-                report.add_caveats(&data.inputs[*input].path, RemarkKind::Warning, warning);
+            let part = crate::check(&data, &request, context);
+            done(&part);
+            report.append(part);
+
+            // The members of an archive have been weighed together.
+            if data.histories.len() == 1 {
+                clients.add(&data);
             }
-            done(report);
-            if at + 1 == places.len() {
-                return Some(data);
-            }
+            last = (at + 1 == places.len()).then_some(data);
         }
-        None
+
+        let merge = |paths: &[&str], context: &Context| {
+            let again = places.iter().filter(|place| !can_be_read_only_once(place) && paths.contains(&&*place.name()));
+            let again = Vec::from_iter(again.cloned());
+            (again.len() == paths.len()).then(|| read_places(&again, how, context))
+        };
+        self.weigh_clients(&clients, merge, first, context, report);
+        last
+    }
+
+    /// The options for one of Jepsen's formats, if they have its name of a model that is ambiguous elsewhere.
+    pub(crate) fn as_in_jepsen(&self, input: &str, report: &mut Report) -> Option<Self> {
+        self.model.as_deref().filter(|model| *model == models::JEPSEN_QUEUE && self.program.is_none())?;
+        let text = "as in Jepsen, `queue` means `total-queue`: the order is not checked, which `fifo-queue` would do";
+        report.add_caveats(input, RemarkKind::Assumption, vec![Doubt::UncheckedOrder.says(text)]);
+        Some(Self { model: Some("total-queue".to_owned()), ..self.clone() })
     }
 
     /// Checks the history of one input of the data.
@@ -162,10 +179,14 @@ impl CheckOptions {
         context: &Context,
         report: &mut Report,
     ) {
+        let is_of_jepsen = data.is_of_jepsen(input);
+        if let Some(options) = is_of_jepsen.then(|| self.as_in_jepsen(&input.path, report)).flatten() {
+            return options.history(history, input, data, context, report);
+        }
+
         for (_, kind, text) in data.notes.iter().filter(|(path, ..)| *path == input.path) {
             report.remark(&input.path, *kind, [text.clone()]);
         }
-        report.remark(&input.path, RemarkKind::Warning, runs_backwards(history).then(|| RUNS_BACKWARDS.to_owned()));
         let is_built_in = self.program.is_none();
         let recorded = data.may_be_of_run(&input.path).then(|| self.of_recorded_run(&input.path, report)).flatten();
         let run = recorded.as_ref().and_then(|_| super::recorded_run::run_of(&input.path));
@@ -188,6 +209,10 @@ impl CheckOptions {
         options.model = options.model.or(workload.model);
         if !workload.properties.is_empty() {
             options.properties = workload.properties;
+        } else if request.follows_workload && UNTIMED_FORMATS.contains(&&*input.format) {
+            options.properties = vec!["serializable".to_owned()];
+            let text = format!("the format {} has no times, so the property is serializable", input.format);
+            report.remark(&input.path, RemarkKind::Assumption, [text]);
         }
         report.remark(&input.path, RemarkKind::Assumption, workload.assumptions);
         report.remark(&input.path, RemarkKind::Warning, workload.warnings);
@@ -226,7 +251,21 @@ impl CheckOptions {
                 || recorded.is_some()
                 || faults::is_simulated(Path::new(&input.path)),
         };
+        let first = report.results.len();
         options.each_promise(history, &source, context, report);
+
+        // In Jepsen, the lines are the order of the events.
+        let has_order = is_of_jepsen || self.is_segment || context.reading().mapping.states_order();
+        if !has_order && runs_backwards(history) {
+            let source = Source { witness: None, seeks_all_anomalies: false, ..source };
+            let by_time = in_order_of_time(history).map(|history| {
+                let mut other = Report::default();
+                options.for_verdict().each_promise(&history, &source, &context.silent(), &mut other);
+                other.results
+            });
+            weigh_times(by_time.as_deref(), first, report);
+        }
+        self.add_simulated_violation(&input.path, Some(history), report);
     }
 
     /// Checks ids, options, values and paths, independently of any history. It runs no model.
@@ -234,6 +273,13 @@ impl CheckOptions {
     /// # Errors
     /// What is wrong, and which ids or options exist.
     pub fn validate(&self) -> Result<(), String> {
+        // Only the format of a history says whether Jepsen's names apply.
+        self.as_in_jepsen("", &mut Report::default()).as_ref().unwrap_or(self).validate_for_spans()
+    }
+
+    /// The same if the operations are known to come from spans.
+    #[doc(hidden)]
+    pub fn validate_for_spans(&self) -> Result<(), String> {
         self.program.iter().try_for_each(ModelProgram::validate)?;
 
         // The model can't be inferred without operations.
@@ -309,12 +355,12 @@ impl CheckOptions {
             None => prepare(history, &query),
         };
         let mut cause = context.stopped().or(lost);
-        let (mut prepared, first_result) = (None, report.results.len());
+        let (mut prepared, mut unread, first_result) = (None, None, report.results.len());
         // What a model of the user's has read is known only afterwards.
         if session.is_none() {
             prepared = (cause.is_none() && source.fields.is_some() && !history.is_empty()).then(prepare);
             let ready = prepared.as_ref().and_then(|it| it.as_ref().ok());
-            cause = self.unless_unread(cause, (history, ready), source, context, report);
+            (cause, unread) = self.unless_unread(cause, (history, ready), source, context, report);
         }
         let cause = cause.or(order.as_ref().err().cloned());
         let cause_of =
@@ -338,9 +384,14 @@ impl CheckOptions {
                     .map_err(Clone::clone)
                     .and_then(|prepared| judge(history, (prepared, &query, &order), &about, source, context)),
             };
-            for result in results.iter_mut().flatten().filter(|_| source.seeks_all_anomalies) {
-                let warning = add_hidden_anomalies(result, history, (&query, &order), &about, source);
-                report.remark(source.input, RemarkKind::Warning, warning);
+            if let Ok(results) = &mut results {
+                if let Some(Ok(prepared)) = prepared.as_ref().filter(|_| !self.is_segment) {
+                    ask_open_question(&mut results[0], prepared);
+                }
+                unread.iter().for_each(|unread| unread.withhold(results));
+                for result in results.iter_mut().filter(|_| source.seeks_all_anomalies) {
+                    add_hidden_anomalies(result, history, (&query, &order), &about, source);
+                }
             }
             match results {
                 // A model of the user's may find the result in any field.
@@ -358,10 +409,6 @@ impl CheckOptions {
                 report.add_caveats(source.input, RemarkKind::Warning, prepared.warnings(property));
                 if property == "linearizable" && history.has_commands() {
                     self.name_retries(prepared, history, source, report);
-                }
-                // The live check sees only a segment of one key.
-                if source.spans.is_some() {
-                    self.withhold_untested_commands(prepared, history, report);
                 }
             }
         }

@@ -4,11 +4,10 @@
 use crate::Data;
 use causet_checkers::history::{Complete, Completion, History, HistoryBuilder, OPEN, Status};
 use causet_checkers::order::Sort;
-use causet_checkers::{Caveat, Doubt};
 use causet_formats::UNNAMED_PROCESS;
 use causet_report::outcome::{InputAccount, RemarkKind};
 use causet_traces::store::ReadPosition;
-use std::collections::{BTreeMap, BTreeSet};
+use std::collections::BTreeMap;
 use std::path::Path;
 
 /// A history, its name, and the number of its file among the inputs of the store.
@@ -23,7 +22,7 @@ fn has_times(history: &History) -> bool {
 }
 
 /// The first and the last call of a history.
-fn period(history: &History) -> Option<(i64, i64)> {
+pub(super) fn period(history: &History) -> Option<(i64, i64)> {
     let calls = || (0..history.len()).filter_map(|index| Some(history.time_ns(index)?.0));
     calls().min().zip(calls().max())
 }
@@ -85,7 +84,30 @@ fn by_time(parts: &[Part<'_>]) -> (History, Option<String>) {
     (builder.finish(), doubt)
 }
 
+/// A history in the order of its times, if they give a valid one.
+pub(super) fn in_order_of_time(history: &History) -> Option<History> {
+    let (ordered, doubt) = by_time(&[Part { history, name: "", file: None }]);
+    doubt.is_none().then_some(ordered)
+}
+
 impl Data {
+    /// The histories with these paths, as one.
+    pub(super) fn merged_from(&self, paths: &[&str]) -> Self {
+        let is_chosen = |path: &String| paths.contains(&&**path);
+        let chosen = || self.histories.iter().filter(|(input, _)| is_chosen(&self.inputs[*input].path));
+        let mut data = Self {
+            inputs: chosen().map(|(input, _)| self.inputs[*input].clone()).collect(),
+            histories: chosen().map(|(_, history)| history.clone()).enumerate().collect(),
+            unread: self.unread.iter().filter(|(path, _)| is_chosen(path)).cloned().collect(),
+            unread_fields: self.unread_fields.iter().filter(|field| is_chosen(&field.input)).cloned().collect(),
+            omitted_results: self.omitted_results.clone(),
+            ..Self::default()
+        };
+        data.omitted_results.retain(|path, _| is_chosen(path));
+        data.merge_histories();
+        data
+    }
+
     /// Orders each history by its times.
     pub(crate) fn order_by_time(&mut self) {
         for (input, history) in &mut self.histories {
@@ -140,41 +162,5 @@ impl Data {
         }
         self.traces.retain(|traces| traces.spans > 0);
         (self.histories, self.merged) = (vec![(first, history)], Some(whole));
-    }
-}
-
-/// Whether an event returns, by its time, before an earlier line's call began: the lines are not in the order of time.
-pub(crate) fn runs_backwards(history: &History) -> bool {
-    let mut latest = None;
-    history.operations().iter().enumerate().any(|(index, operation)| {
-        let Some((call, ret)) = history.time_ns(index) else { return false };
-        let is_backwards = latest.is_some_and(|(time, line)| ret < time && line < operation.call);
-        latest = latest.max(Some((call, operation.call)));
-        is_backwards
-    })
-}
-
-/// Notices histories that look like the parts of one: each has a single process, and they ran at the same time or have
-/// different processes.
-#[derive(Default)]
-pub(crate) struct SingleClients {
-    names: BTreeSet<String>,
-    period: Option<(i64, i64)>,
-    /// Whether two of them were found, which is said once.
-    is_found: bool,
-}
-
-impl SingleClients {
-    pub(crate) fn warning(&mut self, history: &History) -> Option<Caveat> {
-        let name = history.processes().iter().next().filter(|_| history.processes().len() == 1 && !self.is_found)?;
-        let period = period(history)?;
-        let before = self.period.replace(period);
-        let is_other = self.names.insert(name.to_owned());
-        self.is_found =
-            before.is_some_and(|before| is_other || before != period && before.0 < period.1 && period.0 < before.1);
-
-        let text = "this and another history have one process each; if they are of one run, \
-            --merge (`merge = true` in a [[check]]) checks them together";
-        self.is_found.then(|| Caveat { cause: Doubt::UnmergedClients, text: text.to_owned() })
     }
 }

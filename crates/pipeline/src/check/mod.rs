@@ -14,6 +14,7 @@ pub(super) mod merge;
 pub(super) mod once;
 pub(super) mod own_model;
 pub(super) mod promises;
+pub(super) mod readings;
 pub(super) mod recorded_run;
 mod redact;
 pub(super) mod replays;

@@ -117,10 +117,12 @@ impl CheckOptions {
         });
         part.remark(source.input, RemarkKind::Warning, hint);
         let fields = source.unread_in(session);
-        if let Some(mut cause) = obstacle(&fields, context) {
+        if let Some(question) = obstacle(&fields, context) {
+            let mut cause = question.cause();
             cause.detail += ", or let the model read `op.fields`";
             part = Report::default();
             self.add_unknown(Some(&cause), history, source, &mut part);
+            part.results.iter_mut().for_each(|result| result.doubt = Some(causet_checkers::Doubt::UnreadField));
         }
         self.note_unread(source.input, fields, context, &mut part);
         session.failure().map_or(Ok(part), Err)

@@ -10,7 +10,7 @@ use causet_checkers::history::{Declaration, History};
 use causet_checkers::properties::{self, implies};
 use causet_checkers::{Caveat, Doubt, PromisedHistory, models};
 use causet_harness::runner::RunManifest;
-use causet_report::outcome::{Answer, CheckResult, Circumstances, Remark, RemarkKind, Report, Unknown};
+use causet_report::outcome::{Answer, CheckResult, Circumstances, RemarkKind, Report, Unknown};
 use causet_report::units::counted;
 use causet_systems::algorithms;
 use causet_systems::node::{Declared, Promise};
@@ -90,10 +90,10 @@ fn add_parts(mut parts: Vec<Report>, report: &mut Report) {
         parts.retain(|part| !is_empty(part));
     }
 
-    let is_untested = |remark: &Remark| remark.cause == Some(Doubt::NothingTested);
-    let is_tested = parts.iter().any(|part| !part.remarks.iter().any(is_untested));
+    let is_untested = |result: &CheckResult| result.doubt == Some(Doubt::NothingTested);
+    let is_tested = parts.iter().flat_map(|part| &part.results).any(|result| !is_untested(result));
     for mut part in parts {
-        part.remarks.retain(|remark| !is_tested || !is_untested(remark));
+        part.results.iter_mut().filter(|result| is_tested && is_untested(result)).for_each(CheckResult::settle);
         part.errors.retain(|error| !report.errors.contains(error));
         report.append(part);
     }

@@ -1,4 +1,4 @@
-//! What the folder of a run of real processes adds to the check of its files.
+//! What the folder of a run adds to the check of its files.
 
 use super::acknowledgments;
 use super::request::known_as;
@@ -8,7 +8,8 @@ use causet_checkers::history::{History, Value};
 use causet_checkers::models;
 use causet_checkers::verdict::{Clause, Conclusion};
 use causet_formats::json_value;
-use causet_harness::runner::RunManifest;
+use causet_harness::runner::{RunManifest, ViolatedInvariant};
+use causet_lab::truth;
 use causet_report::outcome::{Answer, CheckResult, Circumstances, Reason, RemarkKind, Report, Unknown, Violation};
 use causet_report::statistics::fnv1a;
 use std::path::Path;
@@ -41,9 +42,21 @@ impl CheckOptions {
         let result = CheckResult::unchecked(&History::default(), Answer::Violated, None, &about);
         self.add(vec![CheckResult { counterexamples: vec![example], fingerprint, ..result }], report);
     }
-}
 
-impl CheckOptions {
+    /// Adds the violation that the simulator has found beside the history of the run that wrote this file, if there is one.
+    pub(crate) fn add_simulated_violation(&self, input: &str, history: Option<&History>, report: &mut Report) {
+        let Some(found) = super::faults::truth_text(Path::new(input)).and_then(|text| truth::violation(&text.ok()?))
+        else {
+            return;
+        };
+        // The `truth.json` of another run has other clients.
+        if history.is_none_or(|history| {
+            history.processes().iter().take(1).all(|name| found.nodes.iter().any(|node| node == name))
+        }) {
+            self.add_violated_invariant(input, &found.property, &found.detail, report);
+        }
+    }
+
     /// The request for a file that `causet run` or `causet probe` has written: what the user left open is as in that run.
     /// If that run was inconclusive, so is the report.
     pub(crate) fn of_recorded_run(&self, input: &str, report: &mut Report) -> Option<Self> {
@@ -54,9 +67,12 @@ impl CheckOptions {
         if let Some(description) = &run.failed_recovery {
             self.add_violated_invariant(input, RECOVERS, description, report);
         }
+        if let Some(ViolatedInvariant { name, detail }) = &run.violated_invariant {
+            self.add_violated_invariant(input, name, detail, report);
+        }
         let mut request = self.clone();
-        request.model = request.model.or_else(|| run.model.clone());
         let id = |model: Option<&str>| model.map(|id| models::find(id).map_or(id, |entry| entry.id).to_owned());
+        request.model = request.model.or_else(|| id(run.model.as_deref()));
         let is_same_model = id(request.model.as_deref()) == id(run.model.as_deref());
         for (name, text) in run.model_options.iter().filter(|_| is_same_model) {
             if self.model_options.iter().all(|(given, _)| given != name) {
@@ -79,9 +95,13 @@ impl CheckOptions {
 /// The run that has written a file of this input, if there is one. The report says if it was inconclusive, or can't be read.
 pub(crate) fn note_recorded_run(file: &str, input: &str, report: &mut Report) -> Option<RunManifest> {
     let run = RunManifest::beside(Path::new(file))?;
-    let run = run.map_err(|error| report.remark(input, RemarkKind::Warning, [format!("not used: {error}")])).ok()?;
-    report.cause = report.cause.take().or_else(|| run.inconclusive.clone());
-    Some(run)
+    // An unreadable manifest may be that of a run that failed.
+    let cause = match &run {
+        Ok(run) => run.inconclusive.clone(),
+        Err(error) => Some(Unknown::new("missing-data", format!("{error}; to check {input} without it, move it away"))),
+    };
+    report.cause = report.cause.take().or(cause);
+    run.ok()
 }
 
 /// The run that has written this file, if its manifest can be read.

@@ -62,6 +62,11 @@ pub struct CheckOptions {
     pub witness: Option<Arc<WitnessFile>>,
     /// Whether to look past the first violation of a key, because its anomaly may be accepted.
     pub seeks_all_anomalies: bool,
+    /// Whether the histories are of separate runs, even if they are of different clients.
+    pub are_separate: bool,
+    /// Whether each history is only a segment of one, so that it need not test anything by itself.
+    #[doc(hidden)]
+    pub is_segment: bool,
 }
 
 #[derive(Clone, Default)]
@@ -156,6 +161,8 @@ impl Default for CheckOptions {
             program: None,
             witness: None,
             seeks_all_anomalies: false,
+            are_separate: false,
+            is_segment: false,
         }
     }
 }

@@ -8,14 +8,15 @@ use super::suggest::{renaming_advice, suggestion};
 use crate::Context;
 use causet_checkers::budget::Budget;
 use causet_checkers::history::History;
-use causet_checkers::properties::{Standing, overall};
+use causet_checkers::properties::{Standing, TimeUse, overall};
 use causet_checkers::verdict::Verdict;
-use causet_checkers::{Outcome, Prepared, Query, QueryError, models, prepare, properties};
+use causet_checkers::{Doubt, Outcome, Prepared, Query, QueryError, models, prepare, properties};
 use causet_formats::HistoryMapping;
 use causet_platform::external::ModelProgram;
 use causet_report::outcome::{Answer, CheckResult, Circumstances, LevelAnswer, Measured, ViolatingOperation};
 use causet_traces::causal::{place, span_ref};
 use causet_traces::store::ReadPosition;
+use std::collections::BTreeSet;
 use std::time::Duration;
 
 /// The property whose result lists all levels.
@@ -81,27 +82,58 @@ pub(crate) fn judge(
     Ok(results)
 }
 
-/// Adds the anomalies that the counterexamples of a result hide. Returns a warning if there may be more.
+/// Takes back a pass that the history could not have failed.
+pub(super) fn ask_open_question(result: &mut CheckResult, prepared: &Prepared<'_>) {
+    if result.answer != Answer::Holds {
+        return;
+    }
+    match prepared.open_question(&result.property) {
+        Some(question) if question.cause != Doubt::EqualTimes || result.property != STRONGEST => {
+            result.ask(question.cause, &question.text);
+        }
+        _ if result.property == STRONGEST && prepared.has_one_time() => withhold_real_time(&mut result.levels),
+        _ => {}
+    }
+}
+
+/// Without times, the strongest levels that hold are among those that need none.
+fn withhold_real_time(levels: &mut [LevelAnswer]) {
+    let needs_time = |id: &str| properties::find(id).is_some_and(|property| property.time != TimeUse::None);
+    for level in levels.iter_mut().filter(|level| level.answer == Answer::Holds && needs_time(&level.level)) {
+        (level.answer, level.is_limit, level.measures) = (Answer::Unknown, false, Vec::new());
+    }
+
+    let holding = levels.iter().filter(|level| level.answer == Answer::Holds);
+    let implied: BTreeSet<String> = holding.flat_map(|level| level.weaker.iter().cloned()).collect();
+    for level in levels.iter_mut().filter(|level| level.answer == Answer::Holds) {
+        level.is_limit = !implied.contains(&level.level);
+    }
+}
+
+/// Adds the anomalies that the counterexamples of a result hide, and the doubt if there may be more.
 pub(super) fn add_hidden_anomalies(
     result: &mut CheckResult,
     history: &History,
     (query, order): (&Query<'_>, &KnownOrder),
     about: &Circumstances<'_>,
     source: &Source<'_>,
-) -> Option<String> {
+) {
     // A custom model has only one anomaly, and availability would suffer from forgotten outcomes.
-    let model = models::find(&result.model).filter(|_| source.program.is_none())?.id;
-    let is_about_results = properties::find(about.property)?.needs_results() && about.property != STRONGEST;
-    if result.counterexamples.is_empty() || !is_about_results {
-        return None;
+    let Some(model) = models::find(&result.model).filter(|_| source.program.is_none()).map(|model| model.id) else {
+        return;
+    };
+    let is_about_results = properties::find(about.property).is_some_and(|property| property.needs_results());
+    if result.counterexamples.is_empty() || !is_about_results || about.property == STRONGEST {
+        return;
     }
 
     let budget = Budget { steps: query.budget.steps.or(Some(LEVEL_STEPS)), ..query.budget.clone() };
-    hidden::add_anomalies(result, history, query.shrink, |rest, shrink| {
+    let is_complete = hidden::add_anomalies(result, history, query.shrink, |rest, shrink| {
         let query = Query { model: Some(model), shrink, budget: budget.clone(), ..query.clone() };
         let outcome = order.check(&prepare(rest, &query).ok()?, about.property).ok()?;
         Some(result_of(history, &outcome, about, source, 0.0))
-    })
+    });
+    result.doubt = (!is_complete).then_some(Doubt::HiddenAnomalies);
 }
 
 fn level_answer(standing: &Standing) -> LevelAnswer {

@@ -173,15 +173,6 @@ impl CheckOptions {
         }
     }
 
-    /// Takes back a pass of the last result that rests on commands like a lone `INCR`, whose reply any server could have given.
-    pub(super) fn withhold_untested_commands(&self, prepared: &Prepared<'_>, history: &History, report: &mut Report) {
-        let passed = report.results.last_mut().filter(|result| result.answer == Answer::Holds);
-        if let Some(result) = passed.filter(|_| prepared.has_only_untested_commands()) {
-            let detail = "no result could have been wrong; `lenient` accepts that".to_owned();
-            self.withhold(result, history, &[], detail);
-        }
-    }
-
     /// Says what a model without the rules of Redis got in place of them, and lets no result pass without the keys that it did not get.
     pub(super) fn name_translation(
         &self,
@@ -258,6 +249,10 @@ impl CheckOptions {
                 result.undecided_counts |= self.fail_on != FailOn::Never && !self.lenient;
             }
             Answer::Holds if self.lenient => {}
+            // The keys in doubt may be why nothing was tested.
+            Answer::Unknown if result.awaits_other_parts() && !self.lenient => {
+                (result.cause, result.doubt) = (Some(Unknown::new("missing-data", detail)), None);
+            }
             Answer::Holds | Answer::Empty => {
                 result.answer = Answer::Unknown;
                 result.cause = Some(Unknown::new("missing-data", detail));

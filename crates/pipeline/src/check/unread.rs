@@ -1,12 +1,12 @@
-//! What the model has not read of a history. With `unknown-fields = "deny"`, it makes the verdict unknown; otherwise it is the
-//! verdict's condition.
+//! What the model has not read of a history. It makes the verdict unknown; if it is harmless, or with
+//! `unknown-fields = "warn"`, it is the verdict's condition.
 
 use super::request::{CheckOptions, Source};
-use crate::Context;
-use causet_checkers::Prepared;
+use crate::{Context, Data};
 use causet_checkers::history::{History, Value};
 use causet_checkers::vocabulary::is_among;
 use causet_checkers::vocabulary::operations::{SYNONYMS, is_observation};
+use causet_checkers::{Doubt, Prepared};
 use causet_formats::UnknownFields;
 use causet_platform::external::ModelSession;
 use causet_report::outcome::{
@@ -26,30 +26,79 @@ const NULL_ADVICE: [&str; 2] = [
     "# NAME = \"delete\" and \"NAME *\" = \"put\". If the key stays, with null as its value, `ignore` says so",
 ];
 
-/// Why these fields allow no definite verdict, if so.
-pub(crate) fn obstacle(fields: &[UnreadField], context: &Context) -> Option<Unknown> {
-    let denies = context.reading().unknown_fields == UnknownFields::Deny;
-    let first = fields.iter().find(|field| denies || field.kind == UnreadKind::Suspect)?;
-    let position = if first.position.is_empty() { String::new() } else { format!("{}: ", first.position) };
-    let (noun, verb) = if fields.len() == 1 { ("field", "is") } else { ("fields", "are") };
-    // Otherwise one setting may give a verdict that rests on the other fields.
-    let deny = if denies { "" } else { "set `unknown-fields = \"deny\"`, and " };
-    let detail = format!(
-        "{position}the {noun} {} {verb} not understood; {deny}use `key`, `roles`, `words` or `ignore` in [history]",
-        UnreadField::names(fields)
-    );
-    Some(Unknown::new("missing-data", detail))
+/// The open question of what some fields mean.
+pub(crate) struct FieldQuestion {
+    /// As in "line 3: the field `cf` is not understood".
+    subject: String,
+    /// As in "`cf` does not matter".
+    usual_answer: String,
+    advice: String,
+    /// Whether nothing speaks against the usual answer, so that the verdict under it is worth knowing.
+    is_plain: bool,
 }
 
-/// Whoever denies unknown fields does not accept a pass without any checked result either.
-pub(crate) fn deny_untested(report: &mut Report, context: &Context) {
-    if context.reading().unknown_fields == UnknownFields::Deny {
-        report.withhold_untested();
+impl FieldQuestion {
+    /// The cause of a result that has no verdict under the usual answer.
+    pub(crate) fn cause(&self) -> Unknown {
+        Unknown::new("missing-data", format!("{}; {}", self.subject, self.advice))
+    }
+
+    /// Makes the results for one property unknown.
+    pub(super) fn withhold(&self, results: &mut Vec<CheckResult>) {
+        // Further results are those of the levels that `strongest` has found violated.
+        results.truncate(1);
+        let (result, cause) = (&mut results[0], self.cause());
+        if result.is_definite() {
+            let Self { subject, usual_answer, advice, .. } = self;
+            let verdict = if result.answer == Answer::Holds { "holds" } else { "is violated" };
+            let detail = format!("{subject}; if {usual_answer}, the property {verdict}; {advice}");
+            result.withhold(Doubt::UnreadField, detail);
+        } else if result.doubt.is_some() || result.cause.as_ref() == Some(&cause) {
+            result.withhold(Doubt::UnreadField, cause.detail);
+        }
+    }
+}
+
+/// Why these fields allow no definite verdict, if so.
+pub(crate) fn obstacle(fields: &[UnreadField], context: &Context) -> Option<FieldQuestion> {
+    let policy = context.reading().unknown_fields;
+    let first = fields.iter().find(|field| is_doubtful(field, policy))?;
+    let named =
+        Vec::from_iter(fields.iter().filter(|field| policy != UnknownFields::Ask || is_doubtful(field, policy)));
+
+    let position = if first.position.is_empty() { String::new() } else { format!("{}: ", first.position) };
+    let (noun, verb) = if named.len() == 1 { ("field", "is") } else { ("fields", "are") };
+    // Otherwise one setting may give a verdict that rests on the other fields.
+    let deny = if policy == UnknownFields::Warn { "set `unknown-fields = \"deny\"`, and " } else { "" };
+    Some(FieldQuestion {
+        subject: format!("{position}the {noun} {} {verb} not understood", UnreadField::names(named.iter().copied())),
+        usual_answer: UnreadField::irrelevant(&named)?,
+        advice: format!("{deny}use `key`, `roles`, `words` or `ignore` in [history]"),
+        is_plain: policy == UnknownFields::Ask && named.iter().all(|field| field.kind == UnreadKind::Plain),
+    })
+}
+
+fn is_doubtful(field: &UnreadField, policy: UnknownFields) -> bool {
+    match field.kind {
+        UnreadKind::Suspect => true,
+        UnreadKind::Plain => policy != UnknownFields::Warn,
+        UnreadKind::Guessed | UnreadKind::Harmless => policy == UnknownFields::Deny,
+    }
+}
+
+impl Data {
+    /// Whether a history has a field that would make its verdict unknown, and that a converted file would lack.
+    #[doc(hidden)]
+    pub fn has_doubtful_fields(&self, context: &Context) -> bool {
+        let is_lost =
+            |field: &&UnreadField| field.kind != UnreadKind::Guessed && !self.origins.contains_key(&field.input);
+        self.unread_fields.iter().filter(is_lost).any(|field| is_doubtful(field, context.reading().unknown_fields))
     }
 }
 
 impl CheckOptions {
-    /// Why a built-in model can give no verdict: `cause`, or else what is unread. Adds the unread fields to the report.
+    /// Why a built-in model need not be asked: `cause`, or else what is unread. Also returns the question that remains for its
+    /// results, and adds the unread fields to the report.
     pub(crate) fn unless_unread(
         &self,
         cause: Option<Unknown>,
@@ -57,14 +106,19 @@ impl CheckOptions {
         source: &Source<'_>,
         context: &Context,
         report: &mut Report,
-    ) -> Option<Unknown> {
+    ) -> (Option<Unknown>, Option<FieldQuestion>) {
         let cause = cause.or_else(|| Some(Unknown::new("missing-data", source.unread.clone()?)));
         let fields = source.unread_by(history, prepared, context);
-        let obstacle = obstacle(&fields, context);
-        if cause.is_none() || obstacle.is_some() {
+        let question = obstacle(&fields, context);
+        if cause.is_none() || question.is_some() {
             self.note_unread(source.input, fields, context, report);
         }
-        cause.or(obstacle)
+
+        // Without its file, the history is a partition or a sample, whose verdict is not that of the whole.
+        let is_tried = |question: &FieldQuestion| question.is_plain && source.surroundings.file.is_some();
+        let cause =
+            cause.or_else(|| question.as_ref().filter(|question| !is_tried(question)).map(FieldQuestion::cause));
+        (cause, question)
     }
 
     /// Adds the fields that the results of this check wait for, or rest on.
@@ -75,14 +129,17 @@ impl CheckOptions {
         context: &Context,
         report: &mut Report,
     ) {
+        let policy = context.reading().unknown_fields;
         if obstacle(&fields, context).is_none() {
             // The reader has named its guesses among its assumptions.
             fields.retain(|field| field.kind != UnreadKind::Guessed);
             fields.iter_mut().for_each(|field| field.settings.clear());
             let advice = "`ignore` in [history] declares that, and `--unknown-fields deny` shows other meanings";
-            let warning = UnreadField::irrelevant(&Vec::from_iter(&fields));
+            let warning = UnreadField::irrelevant(&Vec::from_iter(&fields)).filter(|_| policy == UnknownFields::Warn);
             let warning = warning.map(|sentence| format!("the verdict is right only if {sentence}; {advice}"));
             report.remark(input, RemarkKind::Warning, warning);
+        } else if policy == UnknownFields::Ask {
+            fields.retain(|field| is_doubtful(field, policy));
         }
         for field in &mut fields {
             input.clone_into(&mut field.input);
@@ -188,8 +245,8 @@ impl Source<'_> {
         let mut fields = self.fields.unwrap_or_default().to_vec();
         fields.retain(|field| field.kind == UnreadKind::Guessed || !session.has_read(&field.field));
         // A program need not say which fields it reads.
-        for field in fields.iter_mut().filter(|field| session.needs.fields && field.kind == UnreadKind::Suspect) {
-            field.kind = UnreadKind::Plain;
+        for field in fields.iter_mut().filter(|field| session.needs.fields && field.kind != UnreadKind::Guessed) {
+            field.kind = UnreadKind::Harmless;
         }
         fields
     }

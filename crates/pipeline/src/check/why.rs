@@ -127,8 +127,6 @@ impl Surroundings<'_> {
             && let Some(mut why) = super::replays::add_breaches(path, checked.history, &mut [], context)
         {
             why.input.clone_from(&result.input);
-            let text = "the run violated an invariant; this verdict is only about its history";
-            report.remark(&why.input, RemarkKind::Warning, [text.to_owned()]);
             report.why_invariants.push(why);
         }
     }

@@ -274,7 +274,7 @@ impl Run<'_> {
             let request = CheckOptions { traces, ..request.clone() };
             let report = &mut self.report;
             let before = report.results.len() + report.errors.len();
-            request.check_places(&places, &how, context, |part| report.append(part));
+            request.check_places(&places, &how, context, report, |_| {});
             let checked = report.results.len() + report.errors.len() > before;
             if !places.is_empty() && !checked && context.stopped().is_none() {
                 let message = format!("{}: {} files, all of them ignored", request.name, places.len());
@@ -378,7 +378,7 @@ impl Run<'_> {
 
     /// Checks each history of the data, and returns whether there was one.
     fn histories(&mut self, data: &Data, requests: &[CheckOptions]) -> bool {
-        let none = History::default();
+        let (none, first) = (History::default(), self.report.results.len());
         let mut histories = data.histories.iter().peekable();
         let is_history = |input: &InputAccount| input.spans == 0 && input.state == InputState::Read;
         for (at, input) in data.inputs.iter().enumerate().filter(|(_, input)| is_history(input)) {
@@ -388,6 +388,9 @@ impl Run<'_> {
             }
             let (history, input) = (history.unwrap_or(&none), data.merged.as_ref().unwrap_or(input));
             requests.iter().for_each(|request| request.history(history, input, data, self.context, &mut self.report));
+        }
+        for request in requests {
+            request.weigh_clients_in(data, first, self.context, &mut self.report);
         }
         data.inputs.iter().any(is_history)
     }

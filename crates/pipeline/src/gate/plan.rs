@@ -288,6 +288,7 @@ fn options(check: &Check, at: usize, loaded: &Loaded, rules: &Arc<Vec<Rule>>) ->
         },
         fail_fast: false,
         lenient: check.lenient,
+        are_separate: check.merge == Some(false),
         order: OperationOrder::Times(check.clock_uncertainty.as_ref().map_or(Clocks::Exact, clocks_within)),
         timeout: check.timeout.as_ref().map(|timeout| timeout.value),
         bytes: check.max_memory.as_ref().map(|size| size.bytes),

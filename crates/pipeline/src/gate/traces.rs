@@ -138,7 +138,6 @@ impl Run<'_> {
         }
         self.unchecked_operations(carriers);
         self.operations(data);
-        self.report.withhold_untested();
         if let Some(options) = race_options {
             options.search(recording, context, &mut self.report);
         } else if may_have_races {

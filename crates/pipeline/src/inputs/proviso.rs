@@ -1,5 +1,7 @@
 //! What a verdict on traces may not rest on: fields of tables that nothing has read, and attributes that no span has.
 
+use causet_checkers::vocabulary::fields::HARMLESS;
+use causet_checkers::vocabulary::is_among;
 use causet_formats::{ReadOptions, UnknownFields};
 use causet_traces::store::SpanStore;
 
@@ -38,13 +40,15 @@ impl Proviso {
 
     /// For the fields of tables.
     pub(crate) fn of_unread<'f>(fields: impl IntoIterator<Item = &'f str>, options: &ReadOptions) -> Option<Self> {
-        Self::new(fields, ["does not matter", "do not matter"], options)
+        let mut unread = Self::new(fields, ["does not matter", "do not matter"], options)?;
+        let is_doubtful = unread.fields.iter().any(|field| !is_among(field, HARMLESS));
+        unread.is_denied |= is_doubtful && options.unknown_fields == UnknownFields::Ask;
+        Some(unread)
     }
 
     /// Why the fields of tables leave a verdict unknown, if they do.
     pub(crate) fn denial(store: &SpanStore, options: &ReadOptions) -> Option<String> {
-        let is_denied = options.unknown_fields == UnknownFields::Deny;
-        is_denied.then(|| Self::of_unread(store.unread_fields(), options)).flatten().map(|unread| unread.message())
+        Self::of_unread(store.unread_fields(), options).filter(|unread| unread.is_denied).map(|unread| unread.message())
     }
 
     /// For a run without a verdict: of many fields, only those that most likely tell an outcome.

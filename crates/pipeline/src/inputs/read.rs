@@ -118,10 +118,17 @@ impl Data {
         (!self.origins.contains_key(path)).then(|| format!("{position}: {reason}"))
     }
 
+    /// Whether Jepsen defines what a history means.
+    pub(crate) fn is_of_jepsen(&self, input: &InputAccount) -> bool {
+        input.format.starts_with("jepsen") || self.origins.contains_key(&input.path)
+    }
+
     /// The unread fields of a history. If several files or parts of it have one, the most alarming counts.
     pub(crate) fn unread_fields_in(&self, path: &str) -> Vec<UnreadField> {
         let mut fields: Vec<UnreadField> = self.unread_fields.iter().filter(|it| it.input == path).cloned().collect();
-        fields.order_by_key(|field| (field.kind != UnreadKind::Suspect, field.kind == UnreadKind::Guessed));
+        fields.order_by_key(|field| {
+            (field.kind != UnreadKind::Suspect, field.kind != UnreadKind::Plain, field.kind == UnreadKind::Guessed)
+        });
         let mut seen = BTreeSet::new();
         fields.retain(|field| seen.insert(field.field.clone()));
         fields

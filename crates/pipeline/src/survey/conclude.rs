@@ -284,10 +284,10 @@ impl Conclusion<'_> {
 
     fn weigh_unread_fields(&self, report: &mut Report) {
         match self.survey.unread(self.context) {
-            Some(unread) if unread.is_denied => self.policy.withhold_pass(unread.message(), report),
             Some(unread) if self.policy.purpose != Purpose::Gate && !self.policy.has_verdict() => {
                 self.context.note(&unread.brief_message());
             }
+            Some(unread) if unread.is_denied => self.policy.withhold_pass(unread.message(), report),
             Some(unread) => self.policy.mention(unread.message(), self.context, report),
             None => {}
         }

@@ -2,9 +2,9 @@
 
 use crate::check::why::explain_promises;
 use crate::{Context, Done, OutputFile};
-use causet_checkers::Shrink;
 use causet_checkers::history::History;
 use causet_checkers::order::Sort;
+use causet_checkers::{Doubt, Shrink};
 use causet_formats::sidenotes::Sidenotes;
 use causet_formats::{self as formats, json_text};
 use causet_harness::runner::{HISTORY_FILE, MANIFEST_FILE, OutFolder, RUN_FILE, RunManifest, TRACES_FILE, TRUTH_FILE};
@@ -52,7 +52,15 @@ pub fn simulate(experiment: &Experiment, options: &SimulateOptions, context: &Co
 
     let smaller = minimize(experiment, options.shrink, context);
     let (run, judgement) = lab::perform(&smaller, Recording::Full, Shrink::Auto);
+    // A corrected system may rightly refuse the few operations of a shrunk run.
+    let untested = judgement.untested.clone().filter(|_| experiment.planned.is_empty());
     let mut report = report_run((smaller, run, judgement), options.out.as_deref(), replayed, context);
+    if let Some(text) = untested {
+        // Invariants and liveness have no model.
+        let of_history =
+            report.results.iter_mut().filter(|result| result.answer == Answer::Holds && !result.model.is_empty());
+        of_history.for_each(|result| result.withhold(Doubt::NothingTested, format!("{text}; try more operations")));
+    }
     require_faults(&mut report, experiment, &named_faults(experiment));
     report
 }
@@ -192,7 +200,11 @@ pub(super) fn report_search(
         _ => "promise".to_owned(),
     };
     let about = Circumstances { input: &range, property, ..Circumstances::default() };
-    report.results.push(CheckResult::unchecked(&History::default(), answer, cause, &about));
+    let mut result = CheckResult::unchecked(&History::default(), answer, cause, &about);
+    if answer == Answer::Holds && found.untested == search.seeds && experiment.system.command().is_none() {
+        result.withhold(Doubt::NothingTested, "no seed had a result that could have been wrong".to_owned());
+    }
+    report.results.push(result);
     report.lab = Some(LabReport::Search(search));
     report
 }

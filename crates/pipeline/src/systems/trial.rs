@@ -132,6 +132,11 @@ impl ClusterTest {
             }
             withhold_passes(&mut report.results);
         }
+        if let Some(found) = &run.violated_invariant
+            && report.results.iter().all(|result| result.property != found.name)
+        {
+            CheckOptions::default().add_violated_invariant(&history, &found.name, &found.detail, &mut report);
+        }
         self.command.clone_into(&mut report.command);
         // What the check has read from `faults.json` is known here at first hand.
         report.cause = report.cause.take().filter(|_| context.stopped().is_some());

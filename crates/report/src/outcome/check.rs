@@ -113,6 +113,12 @@ impl CheckResult {
         self.measures.iter().any(|measure| measure.name == PER_KEY)
     }
 
+    /// Whether there are operations that may have happened, but none of them returned.
+    #[doc(hidden)]
+    pub fn has_only_timeouts(&self) -> bool {
+        self.operations > 0 && self.pending == self.operations
+    }
+
     /// Whether it is unknown only because clock skew may explain each of its counterexamples.
     #[doc(hidden)]
     pub fn suspects_skew(&self) -> bool {

@@ -91,6 +91,15 @@ impl Report {
         });
         omit_each(&mut coverage, states);
 
+        // While its violations fail the run, it does not matter what they hide.
+        let is_pardoned =
+            |result: &CheckResult| result.counts && result.undecided_counts && self.effect_of(result) == Answer::Holds;
+        for result in decided.iter().filter(|result| is_pardoned(result)) {
+            if let Some(doubt) = result.doubt {
+                coverage.ask(doubt, 0, &format!("{} in {} not fully searched", result.property, result.input));
+            }
+        }
+
         let levels = decided.iter().flat_map(|result| &result.levels).filter(|level| level.answer == Answer::Unknown);
         coverage.name(decided.iter().map(|result| result.undecided).sum(), "key", "undecided");
         coverage.name(levels.count() as u64, "level", "undecided");
@@ -105,9 +114,6 @@ impl Report {
         let is_repeated = |remark: &&Remark| remark.cause.is_some_and(Doubt::leaves_operations_unjudged);
         for remark in self.remarks.iter().filter(is_repeated).filter(|remark| named.insert(&remark.text)) {
             coverage.note(&remark.text, Named);
-        }
-        if let Some(untested) = self.untested_histories() {
-            coverage.note(untested, Named);
         }
         if let Some(fields) = self.condition(decided) {
             coverage.note(format!("only {fields}"), Named);
@@ -151,8 +157,12 @@ impl Report {
             _ => return None,
         };
 
-        for cause in self.results.iter().filter_map(|result| result.cause.as_ref()) {
-            coverage.note(&cause.detail, OmissionEffect::Unknown);
+        for result in &self.results {
+            match (&result.cause, result.doubt) {
+                (Some(cause), Some(doubt)) => coverage.ask(doubt, 0, &cause.detail),
+                (Some(cause), None) => coverage.note(&cause.detail, OmissionEffect::Unknown),
+                (None, _) => {}
+            }
         }
         if self.results.iter().any(|result| !result.counts) {
             coverage.accept_omissions();
@@ -235,7 +245,7 @@ impl Report {
         }
         coverage.name(gaps.filter(|gap| gap.answer == Answer::Violated).count() as u64, "command", "failed");
 
-        // Warnings say what a verdict does not, such as that no read returned.
+        // Warnings say what a verdict does not, such as that a property allows an anomaly.
         let warnings = self.remarks.iter().filter(|remark| remark.kind == RemarkKind::Warning).count();
         if warnings > 0 {
             coverage.note(format!("see {}", counted(warnings as u64, "warning")), Named);

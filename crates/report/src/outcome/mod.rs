@@ -45,7 +45,6 @@ mod stored;
 mod test_change;
 mod test_verdict;
 mod unread;
-mod untested;
 mod value;
 mod waterfall;
 mod why;

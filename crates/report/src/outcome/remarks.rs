@@ -51,7 +51,7 @@ pub struct Remark {
 pub enum RemarkKind {
     /// Something that the user did not state, such as the workload of a run.
     Assumption,
-    /// The verdict may say less than it seems to, for example because no read returned.
+    /// The verdict may say less than it seems to, for example because the traces are sampled.
     Warning,
     /// Something that does not affect the verdict, such as how far a run was shrunk.
     Note,

@@ -37,6 +37,8 @@ pub enum UnreadKind {
     Suspect,
     /// Its meaning is only a guess.
     Guessed,
+    /// It has the name of something that changes no verdict, such as `node`, or is one of the free fields of Jepsen.
+    Harmless,
 }
 
 impl UnreadField {
@@ -65,7 +67,7 @@ impl UnreadField {
     #[doc(hidden)]
     pub fn choices(fields: &[&Self], most: usize, describe: impl Fn(&Self) -> String) -> Vec<String> {
         let mut ranked: Vec<&Self> = Vec::new();
-        for kind in [UnreadKind::Suspect, UnreadKind::Guessed, UnreadKind::Plain] {
+        for kind in [UnreadKind::Suspect, UnreadKind::Guessed, UnreadKind::Plain, UnreadKind::Harmless] {
             ranked.extend(fields.iter().copied().filter(|field| field.kind == kind));
         }
         let (likeliest, others) = ranked.split_at(most.min(ranked.len()));

@@ -190,16 +190,13 @@ class Report:
         raise TypeError("a report is neither true nor false; call assert_holds(), or compare its verdict")
 
     def assert_holds(self) -> None:
-        """Raises `AssertionError` with the report unless the verdict is `holds` and each history tested something.
+        """Raises `AssertionError` with the report unless the verdict is `holds`. A history that tested nothing is `unknown`.
 
         If it passes, each warning of the report is issued as a `CausetWarning`.
         """
         __tracebackhide__ = True
         if self.verdict != "holds":
             raise AssertionError(f"expected the verdict holds, got {self.verdict}:\n{self.text}")
-        for remark in self.remarks:
-            if remark.text.endswith("nothing was tested"):
-                raise AssertionError(f"{remark.input}: {remark.text}")
         for remark in self.remarks:
             if remark.kind == "warning":
                 warnings.warn(f"{remark.input}: {remark.text}", CausetWarning, stacklevel=2)

@@ -6,7 +6,6 @@ use crate::cli::args::{Configuration, Global};
 use crate::cli::ids::Ids;
 use crate::cli::{limits, model, notes, output};
 use causet_analyses::detect::Settings;
-use causet_checkers::Caveat;
 use causet_checkers::history::Value;
 use causet_checkers::verdict::CauseKind;
 use causet_collect::{
@@ -300,9 +299,7 @@ fn collector(args: &Arguments, global: &Global, loaded: Option<&Loaded>) -> Resu
     });
     let defaults = CollectOptions::default();
     let (mut checks, thresholds) = questions(args, loaded)?;
-    if let Some(caveat) = checks.iter().find_map(|check| Caveat::of_model_name(check.model.as_deref())) {
-        notes::note(&format!("note: {}", caveat.text));
-    }
+    checks.iter().try_for_each(causet_pipeline::CheckOptions::validate_for_spans)?;
     if let Some(order) = &args.live.clock_uncertainty {
         if checks.is_empty() {
             return Err("--clock-uncertainty needs --property, or a [[check]] in causet.toml".to_owned());

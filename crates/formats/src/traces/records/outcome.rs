@@ -1,7 +1,7 @@
 //! Whether the span of a record failed, succeeded, or is undecided.
 //!
 //! Success needs a field that says so. A value that is not known here leaves a span undecided, and a field that is not known is
-//! unread: the verdict names it as a condition, or is unknown with `unknown-fields = "deny"`.
+//! unread: the verdict is unknown, or names it as a condition with `unknown-fields = "warn"`.
 
 use super::mapping::Declared;
 use super::values::{is_missing, is_raised, truth};

@@ -11,6 +11,7 @@
 use super::reports::{Canonical, Claim, Integer, NodeReport, Position};
 use super::server::Server;
 use super::session::{Pool, Session};
+use crate::maelstrom::agreements::for_key;
 use crate::maelstrom::message::{contrast, excerpt};
 use crate::node::{AnyNode, AnyWatch, Broken, Cluster, NodeId, Note, Precedents};
 use crate::runner::lock;
@@ -98,7 +99,7 @@ impl Invariants {
 
         let fact = Fact::Agreed { name, key: key.clone() };
         let Some(first) = self.agreed.get(&fact) else {
-            self.precedents.first(&fact, format_args!("reported {}{}", excerpt(&value.0), for_key(key)));
+            self.precedents.first(&fact, format_args!("reported {}{}", excerpt(&value.0), for_key(&key.0)));
             self.agreed.insert(fact, Earlier { value: value.clone(), origin });
             return;
         };
@@ -106,7 +107,7 @@ impl Invariants {
         self.note_comparison();
         if first.value != *value {
             let [later, earlier] = contrast(&value.0, &first.value.0);
-            let later = self.describe(origin, &format!("reported {later}{}", for_key(key)));
+            let later = self.describe(origin, &format!("reported {later}{}", for_key(&key.0)));
             let earlier = self.describe(first.origin, &format!("had reported {earlier}"));
             self.violate("agree", name, format!("{later}, but {earlier}"), fact);
         }
@@ -115,7 +116,7 @@ impl Invariants {
     fn promise(&mut self, name: &'static str, key: &Canonical, value: &Position, origin: Origin) {
         let fact = Fact::Promised { node: origin.node, name, key: key.clone() };
         if self.promised.get(&fact).is_none_or(|greatest| greatest.value < *value) {
-            self.precedents.latest(&fact, format_args!("promised {}{}", excerpt(&value.to_string()), for_key(key)));
+            self.precedents.latest(&fact, format_args!("promised {}{}", excerpt(&value.to_string()), for_key(&key.0)));
             self.promised.insert(fact, Earlier { value: value.clone(), origin });
         }
     }
@@ -128,7 +129,7 @@ impl Invariants {
         lock(&self.session).coverage.add_checked_promise(name);
         if *value < greatest.value {
             let [recovered, promised] = contrast(&value.to_string(), &greatest.value.to_string());
-            let recovery = self.describe(origin, &format!("recovered {recovered}{}", for_key(key)));
+            let recovery = self.describe(origin, &format!("recovered {recovered}{}", for_key(&key.0)));
             let promise = self.describe(greatest.origin, &format!("had promised {promised}"));
             self.violate("recovered", name, format!("{recovery}, but {promise}"), fact);
         }
@@ -224,8 +225,4 @@ impl AnyWatch for Invariants {
 
 fn own(server: &dyn AnyNode) -> &Server {
     server.process().downcast_ref().expect("a program's watch looks at its own servers")
-}
-
-fn for_key(key: &Canonical) -> String {
-    if key.0 == "null" { String::new() } else { format!(" for key {}", excerpt(&key.0)) }
 }

@@ -2,7 +2,9 @@
 
 use super::process::{StepPipes, SteppedProcess};
 use super::protocol::{self, Delay, HostRequest, Output, Persist};
+use super::reports::Reported;
 use crate::maelstrom::NodeProgram;
+use crate::maelstrom::agreements::Agreed;
 use crate::maelstrom::message::{Message, excerpt};
 use crate::maelstrom::network::ADMIN;
 use crate::maelstrom::pipes::Network;
@@ -106,10 +108,13 @@ impl RealTimeHost {
                         file.sync_data().map_err(in_file)?;
                         ready.push_back(protocol::persist_ok(&self.node, write.msg_id));
                     }
-                    // Only the simulator checks invariants.
+                    Output::ToHost(HostRequest::Agree(Reported { name, key, value })) => {
+                        let report = Agreed { value: value.0, node: self.node.clone(), time_ns: now.as_nanos() as u64 };
+                        lock(&self.network.agreements).add(&name, &key.0, &report);
+                    }
+                    // Only the simulator knows which outputs of a step a crash has let out, and when faults have ended.
                     Output::ToHost(
-                        HostRequest::Agree(_)
-                        | HostRequest::Promise(_)
+                        HostRequest::Promise(_)
                         | HostRequest::Recovered(_)
                         | HostRequest::Progress(_)
                         | HostRequest::Sometimes { .. }

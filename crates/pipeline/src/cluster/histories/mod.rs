@@ -11,6 +11,7 @@ mod scatter;
 
 use super::splits::{self, Splits};
 use super::{Division, Engine, Output, Round, Source, Task, from_json, replies, to_json, verify};
+use crate::check::readings;
 use crate::{CheckOptions, Context, Inputs};
 use causet_checkers::history::Value;
 use causet_checkers::models;
@@ -55,7 +56,8 @@ pub fn check(
     splits.add(inputs, false, division, context)?;
     let partitions = splits.partitions(division);
     let survey = splits.survey(engine, (to_json(&Order::Scatter { partitions })?, division), inputs.strict, context)?;
-    let (mut report, planned) = plan::plan(request, survey, partitions, context)?;
+    let (mut report, planned, plan::OtherReadings { unordered, unmerged }) =
+        plan::plan(request, survey, partitions, context)?;
     context.begin("checking on the cluster");
     let (mut results, mut attempts) = (Vec::new(), Vec::new());
     for (Planned { plan, sent, has_ties }, parts) in planned.iter().zip(run(engine, &planned)?) {
@@ -106,7 +108,12 @@ pub fn check(
     let numbers: std::collections::BTreeMap<&String, usize> = inputs.iter().map(|input| &input.path).zip(0..).collect();
     results.order_by_number(|result| numbers.get(&result.input).copied());
     crate::check::faults::note(&mut report, context);
-    crate::check::unread::deny_untested(&mut report, context);
+    for input in &unordered {
+        let describe = |own: &str| format!("times run backwards; by the lines, the verdict is `{own}`");
+        readings::withhold(&mut report, 0, |result| result.input == *input, Doubt::BackwardTimes, describe);
+    }
+    let describe = |own: &str| format!("alone, the verdict is `{own}`, but the files may be one run");
+    readings::withhold(&mut report, 0, |result| unmerged.contains(&result.input), Doubt::UnmergedClients, describe);
     Ok(report)
 }
 
@@ -142,7 +149,7 @@ fn merged(parts: Vec<Checked>) -> Vec<(CheckResult, Vec<SentValue>)> {
             let all: Vec<&str> = result.counterexamples.iter().map(|example| &*example.fingerprint).collect();
             result.fingerprint = fingerprint(&all);
             result.undecided = result.undecided_keys.len() as u64;
-            result.cause = None;
+            (result.cause, result.doubt) = (None, None);
         }
         if result.answer != Answer::Holds {
             result.measures.clear();
@@ -152,7 +159,15 @@ fn merged(parts: Vec<Checked>) -> Vec<(CheckResult, Vec<SentValue>)> {
 }
 
 /// The result for the keys of two partitions. The time is the sum of both.
-fn both(mut ours: CheckResult, theirs: CheckResult) -> CheckResult {
+fn both(mut ours: CheckResult, mut theirs: CheckResult) -> CheckResult {
+    // One part that tests something is enough.
+    let is_open = |result: &CheckResult| result.awaits_other_parts() || result.answer == Answer::Empty;
+    if ours.awaits_other_parts() && !is_open(&theirs) {
+        ours.settle();
+    } else if theirs.awaits_other_parts() && !is_open(&ours) {
+        theirs.settle();
+    }
+
     // A part without a response is no reason to call the whole history empty.
     ours.answer = match (ours.answer, theirs.answer) {
         (Answer::Empty, other) | (other, Answer::Empty) => other,
@@ -164,6 +179,7 @@ fn both(mut ours: CheckResult, theirs: CheckResult) -> CheckResult {
     ours.partitions += theirs.partitions;
     ours.elapsed_ms += theirs.elapsed_ms;
     ours.cause = ours.cause.or(theirs.cause);
+    ours.doubt = ours.doubt.or(theirs.doubt);
     ours.undecided_keys.extend(theirs.undecided_keys);
     ours.counterexamples.extend(theirs.counterexamples);
     for measure in theirs.measures {
@@ -230,16 +246,13 @@ fn with_best_start(result: CheckResult, attempts: Vec<((String, SentValue), Chec
     result
 }
 
-/// The remarks of partitions. One about all operations is only true if all partitions make it. Of the others, the first
-/// with each cause is kept.
+/// The remarks of partitions. Of those that not all make, the first with each cause is kept.
 fn remarks(parts: &[Checked]) -> Vec<Remark> {
     let mut kept: Vec<Remark> = Vec::new();
     for remark in parts.iter().flat_map(|part| &part.remarks) {
         if parts.iter().all(|part| part.remarks.contains(remark)) {
             kept.push(remark.clone());
-        } else if !remark.cause.is_some_and(Doubt::needs_whole_history)
-            && kept.iter().all(|known| known.cause.is_none() || known.cause != remark.cause)
-        {
+        } else if kept.iter().all(|known| known.cause.is_none() || known.cause != remark.cause) {
             kept.push(Remark {
                 text: format!("{}, in one of {} partitions", remark.text, parts.len()),
                 ..remark.clone()

@@ -7,8 +7,7 @@
 use super::partition::{Part, Plan};
 use super::rows::{self, Row};
 use super::scatter::{Outline, PartId, Scattered};
-use crate::check::histories::RUNS_BACKWARDS;
-use crate::check::merge::SingleClients;
+use crate::check::readings::ClientFiles;
 use crate::check::request::{Source, known_as};
 use crate::check::suggest::renamed;
 use crate::check::workload::Workload;
@@ -16,7 +15,7 @@ use crate::cluster::splits::{Shift, Survey};
 use crate::{CheckOptions, Context, Data};
 use causet_checkers::history::{History, Operation, Status, Value};
 use causet_checkers::models::{self, ModelEntry};
-use causet_checkers::{Caveat, Query, prepare, properties};
+use causet_checkers::{Query, prepare, properties};
 use causet_formats::UNNAMED_PROCESS;
 use causet_report::outcome::{InputAccount, InputState, RemarkKind, Report};
 use causet_report::units::show_count;
@@ -95,7 +94,7 @@ pub(super) fn plan(
     survey: Survey<Scattered>,
     partitions: usize,
     context: &Context,
-) -> Result<(Report, Vec<Planned>), String> {
+) -> Result<(Report, Vec<Planned>, OtherReadings), String> {
     let Survey { mut data, contents, shifts, .. } = survey;
     if contents.iter().any(|split| split.has_spans) {
         let path = data.inputs.iter().find(|input| input.spans > 0).map_or("an input", |input| input.path.as_str());
@@ -126,13 +125,21 @@ pub(super) fn plan(
             report.append(crate::check(&Data { traces: vec![account.clone()], ..Data::default() }, request, context));
         }
     }
-    let (mut planned, mut clients) = (Vec::new(), SingleClients::default());
+    let (mut planned, mut others) = (Vec::new(), OtherReadings::default());
     for ((input, specimens), pieces) in data.histories.iter().zip(files) {
         let account = data.merged.as_ref().unwrap_or(&data.inputs[*input]);
         for (_, kind, text) in data.notes.iter().filter(|(path, ..)| *path == account.path) {
             report.remark(&account.path, *kind, [text.clone()]);
         }
         let (unread, fields) = (data.unread_in(&account.path), data.unread_fields_in(&account.path));
+        let is_of_jepsen = data.is_of_jepsen(account);
+        let as_in_jepsen = is_of_jepsen.then(|| request.as_in_jepsen(&account.path, &mut report)).flatten();
+        let request = as_in_jepsen.as_ref().unwrap_or(request);
+        let has_order = is_of_jepsen || data.merged.is_some() || context.reading().mapping.states_order();
+        if !has_order && pieces.iter().any(|piece| piece.outline.runs_backwards) {
+            others.unordered.push(account.path.clone());
+        }
+
         let whole = Whole { account, pieces, unread, fields, is_merged: data.merged.is_some() };
         if let Some(plan) =
             whole.plan(request, specimens, context, &mut report).map_err(|why| format!("{}: {why}", account.path))?
@@ -147,9 +154,23 @@ pub(super) fn plan(
             let has_ties = is_divided && pieces.iter().any(|piece| piece.outline.has_ties);
             planned.push(Planned { plan, sent, has_ties });
         }
-        report.add_caveats(&account.path, RemarkKind::Warning, Vec::from_iter(clients.warning(specimens)));
     }
-    Ok((report, planned))
+
+    if !request.are_separate {
+        let mut clients = ClientFiles::default();
+        clients.add(&data);
+        others.unmerged = clients.of_one_run().into_iter().map(str::to_owned).collect();
+    }
+    Ok((report, planned, others))
+}
+
+/// The paths of the histories that can be read in a second way. A cluster does not try it, so their verdicts are unknown.
+#[derive(Default)]
+pub(super) struct OtherReadings {
+    /// Their times run backwards.
+    pub unordered: Vec<String>,
+    /// They may be one run.
+    pub unmerged: Vec<String>,
 }
 
 /// A history in its pieces.
@@ -183,8 +204,6 @@ impl Whole<'_> {
         if request.program.is_none() && specimens.functions().find("txn").is_some() {
             return Err(refusal("transactions tie keys together"));
         }
-        let runs_backwards = !self.is_merged && self.pieces.iter().any(|piece| piece.outline.runs_backwards);
-        report.remark(input, RemarkKind::Warning, runs_backwards.then(|| RUNS_BACKWARDS.to_owned()));
         let (known_as, lost) = (known_as(&options.folder, input), self.account.lost().filter(|_| !options.lenient));
         if let Some(program) = request.program.as_ref().filter(|_| lost.is_none() && !specimens.is_empty()) {
             return Ok(Some(self.planned(known_as, program.name(), options.properties, specimens)));
@@ -224,9 +243,6 @@ impl Whole<'_> {
             }
             return Ok(None);
         };
-        // The partitions only get the id.
-        let caveat = Caveat::of_model_name(options.model.as_deref());
-        report.add_caveats(input, RemarkKind::Assumption, Vec::from_iter(caveat));
         options.model = Some(model.id.to_owned());
         refuse_options(&options)?;
         refuse_ambiguous_false(specimens, model, &options)?;

@@ -2,7 +2,7 @@
 
 use super::rows::{Preamble, Row, SentValue, Times, partition};
 use crate::Data;
-use crate::check::merge::runs_backwards;
+use crate::check::readings::runs_backwards;
 use crate::cluster::splits::Split;
 use crate::cluster::to_block;
 use causet_checkers::history::{History, Operation, Status, Value};

@@ -1,0 +1,128 @@
+//! The open questions beside a verdict `holds`: the history could not have violated the property, whatever the system did.
+
+use super::warnings::Caveat;
+use super::{Prepared, transactions};
+use crate::doubt::Doubt;
+use crate::history::{Action, OPEN, Operation, Status, Value};
+use crate::properties::{self, PropertyEntry, TimeUse};
+use crate::vocabulary::is_unset;
+use std::collections::BTreeSet;
+
+impl Prepared<'_> {
+    /// Why it is no pass if the history has this property. Violations remain what they are.
+    #[doc(hidden)]
+    pub fn open_question(&self, property: &str) -> Option<Caveat> {
+        let property = properties::find(property)?;
+        if let Some(reason) = self.untested().filter(|_| property.needs_results()) {
+            return Some(Doubt::NothingTested.says(format!("{reason}, so nothing was tested")));
+        }
+
+        // Availability only counts responses.
+        if property.time != TimeUse::None && property.needs_results() && self.has_one_time() {
+            let text = "it holds only without real time, since all calls and returns have the same time";
+            return Some(Doubt::EqualTimes.says(text));
+        }
+
+        self.splits_transactions(property).then(|| {
+            let text =
+                format!("it holds for single steps, but {} does not see whether a transaction is atomic", property.id);
+            Doubt::SplitTransactions.says(text)
+        })
+    }
+
+    /// Whether several processes have operations, and none of those precedes another.
+    #[doc(hidden)]
+    pub fn has_one_time(&self) -> bool {
+        let [first, rest @ ..] = self.history.operations() else { return false };
+        let is_then = |op: &Operation| op.call == first.call && (op.ret == first.call || op.ret == OPEN);
+        is_then(first) && rest.iter().all(is_then) && rest.iter().any(|op| op.process != first.process)
+    }
+
+    fn splits_transactions(&self, property: &PropertyEntry) -> bool {
+        let has_several_steps = |index| self.history.steps().of(index).is_some_and(|steps| steps.len() > 1);
+        property.weaker.is_some()
+            && transactions::level_of(property).is_none()
+            && self.has_transactions()
+            && (0..self.history.len()).any(has_several_steps)
+    }
+
+    /// Why the history tests nothing, if so.
+    fn untested(&self) -> Option<&'static str> {
+        if self.observes_nothing() {
+            Some(if self.keys().any(|key| self.resolving_read(key).is_some()) {
+                "each read only resolved the start of its key"
+            } else if self.keys().any(|key| self.redis_model(key).is_some()) {
+                "no result could have been wrong"
+            } else {
+                "no read returned"
+            })
+        } else if self.has_no_values() {
+            Some("no write and no read has a value")
+        } else {
+            self.stays_empty().then_some("no write succeeded and every read found nothing")
+        }
+    }
+
+    fn returned(&self) -> impl Iterator<Item = (u32, &Operation)> {
+        (0..).zip(self.history.operations()).filter(|(_, op)| op.status == Status::Ok)
+    }
+
+    /// Whether changes returned, but no operation that shows the state.
+    fn observes_nothing(&self) -> bool {
+        let history = self.history;
+        let has_result = |name: &str| self.entry.function(name).is_none_or(|function| function.has_result());
+        let has_result: Vec<bool> = history.functions().iter().map(has_result).collect();
+        let observes = |(index, op): (u32, &Operation)| match history.steps().of(index as usize) {
+            Some(steps) => steps.iter().any(|step| step.action == Action::Read),
+            None => {
+                if let Some(model) = self.redis_model(&op.key) {
+                    return model.is_test(history, index);
+                }
+                has_result[op.function as usize]
+                    && self.resolving_read(&op.key) != Some(index)
+                    && (!op.output.is_nil()
+                        || self.model.cold().only_reads(history, index).unwrap_or(!history.is_cache_key(&op.key)))
+            }
+        };
+        // Locks are tested by the order of their changes alone.
+        let has_reads = self.entry.functions.iter().any(|function| function.has_result());
+        let mut returned = self.returned().peekable();
+        has_reads && !self.recorded.readings.checks_results && returned.peek().is_some() && !returned.any(observes)
+    }
+
+    /// Whether keys or registers were written, but the recorder has lost all values. Every read of null is then valid.
+    fn has_no_values(&self) -> bool {
+        let has_writes = self.history.functions().iter().any(|name| matches!(name, "put" | "write"));
+        let mut all = self.history.operations().iter().chain(self.history.failures());
+        self.has_single_values() && has_writes && all.all(|op| op.input.is_nil() && op.output.is_nil())
+    }
+
+    /// Whether the only responses are refusals and reads that found nothing, as those of a store that is down may be.
+    fn stays_empty(&self) -> bool {
+        let history = self.history;
+        let refused = BTreeSet::from_iter(&self.recorded.refused);
+        // A read of 0 may have found what a write without a response wrote.
+        let pending = history.operations().iter().filter(|op| op.status != Status::Ok && !op.input.is_nil());
+        let written: BTreeSet<&Value> = pending.map(|op| &op.input).filter(|input| is_empty(input)).collect();
+        let is_nothing = |value: &Value| is_empty(value) && !written.contains(value);
+
+        let finds_nothing = |(index, op): (u32, &Operation)| match history.steps().of(index as usize) {
+            Some(steps) => {
+                let mut read = op.output.as_list().unwrap_or_default().iter().filter_map(|step| step.as_list()?.last());
+                steps.iter().all(|step| step.action == Action::Read) && read.all(is_nothing)
+            }
+            None if refused.contains(&index) => true,
+            None => is_nothing(&op.output) && self.model.cold().only_reads(history, index).unwrap_or(false),
+        };
+        let mut returned = self.returned().peekable();
+        returned.peek().is_some() && returned.all(finds_nothing)
+    }
+}
+
+/// Whether a value is what the models answer before any change.
+fn is_empty(value: &Value) -> bool {
+    is_unset(value)
+        || value.as_bool() == Some(false)
+        || value.as_list().is_some_and(<[Value]>::is_empty)
+        || matches!(value, Value::Map(pairs) if pairs.is_empty())
+}

@@ -1,0 +1,158 @@
+//! Inputs that can be read in two ways: files of different clients, which may be one run, and events whose times run backwards.
+//!
+//! Unless the user has said which is right, both are checked. Their common verdict stands, and any other is unknown.
+
+use super::faults::is_simulated;
+use super::merge::period;
+use super::request::CheckOptions;
+use crate::{Context, Data};
+use causet_checkers::history::History;
+use causet_checkers::{Doubt, Shrink};
+use causet_report::outcome::{Answer, CheckResult, Report};
+use std::collections::BTreeSet;
+use std::path::Path;
+
+/// Later times are from a clock that did not start with the run, so that files which overlap were recorded together.
+const SHARED_CLOCK: i64 = 1_000_000_000;
+
+/// Who recorded a history, and when.
+struct ClientFile {
+    path: String,
+    processes: BTreeSet<String>,
+    first_call: i64,
+    last_call: i64,
+}
+
+/// The histories of a check that may be parts of a larger one.
+#[derive(Default)]
+pub(crate) struct ClientFiles(Vec<ClientFile>);
+
+impl ClientFiles {
+    /// Adds those of some data. The history of a run that a tool has recorded is whole, and one without times can't be merged.
+    pub(crate) fn add(&mut self, data: &Data) {
+        for (input, history) in data.histories.iter().filter(|_| data.merged.is_none()) {
+            let input = &data.inputs[*input];
+            let is_whole =
+                data.is_of_jepsen(input) || data.may_be_of_run(&input.path) || is_simulated(Path::new(&input.path));
+            let Some((first_call, last_call)) = period(history).filter(|_| !is_whole) else { continue };
+
+            let processes = history.processes().iter().map(str::to_owned).collect();
+            self.0.push(ClientFile { path: input.path.clone(), processes, first_call, last_call });
+        }
+    }
+
+    /// The paths of those that may be one run: all, if no two have a process in common, or else those with one process each.
+    pub(crate) fn of_one_run(&self) -> Vec<&str> {
+        let names = || self.0.iter().flat_map(|file| &file.processes);
+        let are_disjoint = BTreeSet::from_iter(names()).len() == names().count();
+        let files = Vec::from_iter(self.0.iter().filter(|file| are_disjoint || file.processes.len() == 1));
+
+        // Each client may call itself 0.
+        let overlap = |one: &ClientFile, other: &ClientFile| {
+            let start = one.first_call.max(other.first_call);
+            one.first_call != other.first_call && (SHARED_CLOCK..one.last_call.min(other.last_call)).contains(&start)
+        };
+        let are_different = files.windows(2).any(|two| two[0].processes != two[1].processes || overlap(two[0], two[1]));
+        files.iter().filter(|_| are_different).map(|file| &*file.path).collect()
+    }
+}
+
+impl CheckOptions {
+    /// The same for a reading of which only the verdict is wanted.
+    pub(super) fn for_verdict(&self) -> Self {
+        let (shrink, traces) = (Shrink::Off, Vec::new());
+        Self { shrink, traces, witness: None, always_explains: false, seeks_all_anomalies: false, ..self.clone() }
+    }
+
+    /// Weighs the results from `first` on against those of the histories of the data as one run.
+    pub(crate) fn weigh_clients_in(&self, data: &Data, first: usize, context: &Context, report: &mut Report) {
+        let mut files = ClientFiles::default();
+        files.add(data);
+        self.weigh_clients(&files, |paths, _| Some(data.merged_from(paths)), first, context, report);
+    }
+
+    /// The same for any files. `merge` gives the data of some as one history, unless they can't be read again.
+    pub(crate) fn weigh_clients(
+        &self,
+        files: &ClientFiles,
+        merge: impl FnOnce(&[&str], &Context) -> Option<Data>,
+        first: usize,
+        context: &Context,
+        report: &mut Report,
+    ) {
+        let paths = files.of_one_run();
+        if paths.is_empty() || self.are_separate {
+            return;
+        }
+
+        let context = &context.silent().with_reading(|reading| reading.merges = true);
+        let merged = merge(&paths, context).map(|data| crate::check(&data, &self.for_verdict(), context));
+        // No model has the operations of all files, so they are not of one system.
+        if merged.as_ref().is_some_and(|merged| merged.answer() == Some(Answer::Error)) {
+            return;
+        }
+
+        let paths = BTreeSet::from_iter(paths);
+        let is_part = |result: &CheckResult| result.check == self.name && paths.contains(&*result.input);
+        let together = merged.map_or(Answer::Unknown, |merged| worst(&merged.results));
+        let apart = worst(report.results[first..].iter().filter(|result| is_part(result)));
+        if together != apart {
+            let (files, apart, together) = (paths.len(), apart.id(), together.id());
+            let text = format!(
+                "the verdict on {files} files is `{apart}` if they are separate runs, and `{together}` if they are one"
+            );
+            withhold(report, first, is_part, Doubt::UnmergedClients, |_| text.clone());
+        }
+    }
+}
+
+/// Weighs the results from `first` on, which are by the lines of a history, against those by its times. Without these, the
+/// times give no valid history.
+pub(crate) fn weigh_times(by_time: Option<&[CheckResult]>, first: usize, report: &mut Report) {
+    let properties = BTreeSet::from_iter(report.results[first..].iter().map(|result| result.property.clone()));
+    for property in properties {
+        let is_same = |result: &CheckResult| result.property == property;
+        let of = |results: &[CheckResult]| worst(results.iter().filter(|result| is_same(result)));
+        let other = by_time.map_or(Answer::Unknown, of);
+        if other != of(&report.results[first..]) && other != Answer::Empty {
+            withhold(report, first, is_same, Doubt::BackwardTimes, |own| {
+                format!("times run backwards: the verdict is `{own}` by the lines, and `{}` by the times", other.id())
+            });
+        }
+    }
+}
+
+/// Whether an event returns, by its time, before an earlier line's call began: the lines are not in the order of time.
+pub(crate) fn runs_backwards(history: &History) -> bool {
+    let mut latest = None;
+    history.operations().iter().enumerate().any(|(index, operation)| {
+        let Some((call, ret)) = history.time_ns(index) else { return false };
+        let is_backwards = latest.is_some_and(|(time, line)| ret < time && line < operation.call);
+        latest = latest.max(Some((call, operation.call)));
+        is_backwards
+    })
+}
+
+/// The verdict of some results. Those that only explain the list of all levels have no part in it.
+fn worst<'a>(results: impl IntoIterator<Item = &'a CheckResult>) -> Answer {
+    let results = Vec::from_iter(results);
+    let has_counting = results.iter().any(|result| result.counts);
+    let counting = results.iter().filter(|result| result.counts || !has_counting);
+    counting.map(|result| result.answer).max().unwrap_or(Answer::Empty)
+}
+
+/// Makes results unknown. `describe` has the id of the verdict that one had.
+pub(crate) fn withhold(
+    report: &mut Report,
+    first: usize,
+    is_doubted: impl Fn(&CheckResult) -> bool,
+    doubt: Doubt,
+    describe: impl Fn(&str) -> String,
+) {
+    // What is unknown for another reason stays so under either answer.
+    let is_open = |result: &CheckResult| result.is_definite() || result.awaits_other_parts();
+    for result in report.results[first..].iter_mut().filter(|result| is_doubted(result) && is_open(result)) {
+        report.why.retain(|why| why.input != result.input);
+        result.ask(doubt, &describe(result.answer.id()));
+    }
+}
