@@ -89,7 +89,7 @@ fn a_failed_job_raises_the_rate_of_jobs_and_of_its_service_but_not_of_requests()
 fn a_batch_meets_a_deadline_only_with_a_step_in_time_for_each_message() {
     let rule = r#"leads_to("order", "index", within = "2s")"#;
     for (delays_ms, exit) in
-        [(&[1, 3, 5][..], 0), (&[1], 0), (&[1, 3], 3), (&[1, 3, 5000], 3), (&[5000], 1), (&[4000, 5000, 6000], 1)]
+        [(&[1, 3, 5][..], 0), (&[1], 3), (&[1, 3], 3), (&[1, 3, 5000], 3), (&[5000], 1), (&[4000, 5000, 6000], 1)]
     {
         let orders = Orders::new();
         let batch = orders.batch("process");
@@ -169,4 +169,72 @@ fn linking_jobs_instead_of_nesting_them_is_no_change_in_a_comparison() {
     let calls = report["diff"]["calls"].as_array().unwrap();
     let query = calls.iter().find(|call| call["operation"] == "query").unwrap();
     assert_eq!(query["base"]["traces"], query["head"]["traces"]);
+}
+
+#[test]
+fn a_single_step_serves_a_whole_batch_if_incomplete_traces_are_accepted() {
+    let orders = Orders::new();
+    let batch = orders.batch("process");
+    let desk = orders.with([step(300, "index", &batch, MS), batch]);
+    desk.expect(r#"requires("order", "index")"#).exits(3).says("which of its steps");
+
+    let that = r#"requires("order", "index") and leads_to("order", "index", within = "2s")"#;
+    desk.write(
+        "warn.toml",
+        format!("[traces]\ninputs = 'spans.jsonl'\nincomplete = 'warn'\n[[expect]]\nthat = '{that}'\n"),
+    );
+    desk.run("gate --config warn.toml").exits(0);
+}
+
+#[test]
+fn a_loop_or_a_push_around_jobs_is_no_further_call() {
+    const INTERNAL: u8 = 1;
+    for is_pushed in [false, true] {
+        let orders = Orders::new();
+        let mut spans = vec![Sketch::new(300, "deliver", SECOND, 60 * SECOND).of("worker", INTERNAL)];
+        for at in 0..3 {
+            let job = orders.job(at).linked_to(&orders.messages[at]);
+            let push = Sketch::new(310 + at as u64, "deliver", job.start - MS, job.end + MS).of("worker", SERVER);
+            let job = job.below(if is_pushed { &push } else { &spans[0] });
+            spans.push(if at == 0 { failed(job) } else { job });
+            spans.extend(is_pushed.then_some(push));
+        }
+
+        let desk = orders.with(spans.into_iter().skip(usize::from(is_pushed)));
+        desk.expect(r#"errors.rate("worker") < 30%"#).exits(1).says("over 3 calls");
+        desk.expect(r#"per_trace.max("process") <= 1 and trace_duration.max < "2s""#).exits(0);
+        desk.expect(r#"requires("deliver", "process") and before("deliver", "process")"#).exits(0);
+    }
+}
+
+#[test]
+fn a_job_that_links_to_its_own_message_too_stays_in_its_request() {
+    let orders = Orders::new();
+    let job = Sketch { end: 6 * SECOND, ..orders.job(0) }.linked_to(&orders.messages[0]);
+    let again = step(300, "resend", &job, MS).of("worker", PRODUCER);
+    orders.with([job.linked_to(&again), again]).expect(r#"trace_duration.max("api") < "1s""#).exits(1);
+}
+
+#[test]
+fn a_job_whose_parent_is_missing_has_a_duration() {
+    let orders = Orders::new();
+    let job = Sketch { parent: 777, ..orders.job(0).below(&orders.messages[0]) };
+    let desk = orders.with([job]);
+    desk.expect(r#"trace_duration.max("worker") < "10ms""#).exits(1);
+    desk.expect(r#"trace_duration.max("api") < "100ms""#).exits(1);
+}
+
+#[test]
+fn a_span_below_two_batches_counts_once() {
+    let orders = Orders::new();
+    let batches = [100, 110].map(|id| Sketch { id, trace: id, ..orders.batch("process") });
+    let sends = [0, 1].map(|at| step(300 + at as u64, "send", &batches[at], MS).of("worker", PRODUCER));
+    let last = Sketch { name: "final", ..orders.job(0) }.linked_to(&sends[0]).linked_to(&sends[1]);
+
+    let desk = orders.with(batches.into_iter().chain(sends).chain([last]));
+    desk.write(
+        "warn.toml",
+        "[traces]\ninputs = 'spans.jsonl'\nincomplete = 'warn'\n[[expect]]\nthat = 'per_trace.max(\"final\") <= 1'\n",
+    );
+    desk.run("gate --config warn.toml").exits(3);
 }

@@ -1,6 +1,6 @@
 //! The claims in expectations, such as `before("A", "B")`: what traces show about each, and its answer.
 
-use super::matches::{Matches, suffice};
+use super::matches::Matches;
 use super::precedence::{Preceded, TraceOrder};
 use super::subject::{Evaluation, Observed, arguments, name_of};
 use super::tally::Count;
@@ -210,7 +210,7 @@ impl Traces<'_> {
                 continue;
             }
 
-            let is_short = !suffice(forest, tree, firsts.own(tree).len(), spans.len());
+            let is_short = !firsts.suffice(tree, firsts.own(tree).len(), spans.len());
             for (&span, preceded) in spans.iter().zip(order.preceded(tree, spans)) {
                 match preceded {
                     Preceded::ByRequest => {}

@@ -320,7 +320,7 @@ fn threshold(
         return judged;
     };
     let polls = match unit {
-        Unit::Nanos => "with the polls that did more than wait, which may be jobs",
+        Unit::Nanos => "with the polls that did more than wait, which may be jobs, and the jobs of unrecorded requests",
         _ => "without the traces that serve no call or message, which may be polls",
     };
     let advice = "select the requests, as by the condition kind == \"server\"";

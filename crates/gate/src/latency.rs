@@ -38,13 +38,18 @@ pub(super) fn of_requests(limit: &Limit, subject: &Observed<'_>) -> Seen {
 
 /// For `trace_duration.…` of the requests whose first span meets a condition, or of all.
 pub(super) fn with_jobs(limit: &Limit, selection: Option<&Condition>, subject: &Observed<'_>) -> Seen {
-    let (store, durations) = (subject.store, trace_durations(subject));
+    let store = subject.store;
     let Roots { requests, jobs, polls } = Roots::new(selection.is_some(), subject);
+    let mut groups = [requests, jobs, polls];
+    for roots in &mut groups {
+        roots.retain(|root| selection.is_none_or(|selection| selection.meets(store, *root)));
+    }
+
+    let durations = trace_durations(subject, &groups.iter().flatten().map(|root| root.index()).collect());
     let unseen = subject.unseen(selection.unwrap_or(&Condition::All(Vec::new())));
     let busy_polls = if selection.is_none() { busy_polls(subject) } else { Vec::new() };
 
-    let measure = |mut roots: Vec<StoredSpan<'_>>| {
-        roots.retain(|root| selection.is_none_or(|selection| selection.meets(store, *root)));
+    let measure = |roots: Vec<StoredSpan<'_>>| {
         let open = subject.count_open(roots.iter().copied().filter(|root| durations[&root.index()].is_open));
 
         let [mut least, mut likely, mut most] = [const { Vec::new() }; 3];
@@ -55,14 +60,20 @@ pub(super) fn with_jobs(limit: &Limit, selection: Option<&Condition>, subject: &
             likely.push(timed(range.likely));
             most.push(timed(range.most));
         }
-        Seen::Numbers(Numbers {
+        Numbers {
             least: weighted(store, least),
             most: weighted(store, most),
             polls: busy_polls.clone(),
             ..numbers(limit, store, likely, unseen + open)
-        })
+        }
     };
-    Seen::FirstOf([requests, jobs, polls].map(measure).into())
+
+    let [mut requests, jobs, polls] = groups.map(measure);
+    if selection.is_none() && subject.counts_gaps() {
+        // The request of such a job is not in the input, but took at least as long.
+        requests.polls.extend_from_slice(&jobs.ascending);
+    }
+    Seen::FirstOf([requests, jobs, polls].map(Seen::Numbers).into())
 }
 
 /// How long the polls of idle workers did more than wait. That may be a job without spans of its own.

@@ -1,13 +1,15 @@
 //! Which requests have the spans that meet a condition: how many certainly, and how many possibly.
 //!
 //! A tree of the forest has its own spans for certain. The steps of a batch are stored once, and don't say for which message they
-//! are. Each message is taken to have a step if the batch runs that step once, in bulk, or at least once for each message.
+//! are. Each message is taken to have a step if the batch runs it at least as often as it has messages. A single step may serve all
+//! of them in bulk, or only the first, so it suffices only if incomplete traces are accepted.
 
 use super::subject::Observed;
 use causet_report::statistics::sorted;
 use causet_traces::calls::{RequestForest, TreeOrigin};
 use causet_traces::conditions::Condition;
 use causet_traces::store::Lists;
+use foldhash::HashMap;
 
 /// Any number of spans.
 const UNBOUNDED: usize = usize::MAX;
@@ -19,6 +21,7 @@ pub(super) struct Matches<'a> {
     counts: Vec<TreeCounts>,
     /// The spans that may meet the condition in strays, and so in any request.
     pub in_strays: usize,
+    accepts_bulk_steps: bool,
 }
 
 #[derive(Clone, Copy, Default)]
@@ -28,8 +31,12 @@ struct TreeCounts {
     is_received: bool,
     /// Its spans that are missing, or lack the data for the condition.
     unseen: usize,
+    /// Whether it has received a job with a match, or a match has received one of its jobs.
+    is_met_by_receive: bool,
     /// Its own spans, and those that the trees below it certainly have for it.
     least: usize,
+    /// The part of these in shared trees.
+    least_shared: usize,
     /// The spans that the trees below it may have.
     most_below: usize,
     /// Whether the requests above it certainly have one.
@@ -74,7 +81,8 @@ impl<'a> Matches<'a> {
             missing.into_iter().for_each(|(tree, _)| counts[tree].unseen += 1);
         }
 
-        let mut matches = Self { forest, own, counts, in_strays: 0 };
+        let mut matches = Self { forest, own, counts, in_strays: 0, accepts_bulk_steps: !subject.counts_gaps() };
+        matches.mark_receives(met, subject);
         matches.count_below();
         matches.count_above(subject.counts_gaps());
         if subject.counts_gaps() {
@@ -83,12 +91,47 @@ impl<'a> Matches<'a> {
         matches
     }
 
+    /// A receive is no part of the requests of its jobs, but a rule may well relate it to them.
+    fn mark_receives(&mut self, met: &[usize], subject: &Observed<'_>) {
+        let (store, family, forest) = (subject.store, subject.family, self.forest);
+        if !self.counts.iter().any(|counts| counts.is_received) {
+            return;
+        }
+
+        // By trace with a match: whether one of its matches only receives.
+        let mut traces: HashMap<usize, bool> = HashMap::default();
+        for span in met.iter().map(|span| store.span(*span)) {
+            *traces.entry(span.trace()).or_default() |= family.is_transport(span);
+        }
+
+        for job in store.iter().filter(|span| forest.is_job(family, *span)) {
+            let receive = family.upwards(job).nth(1).filter(|parent| family.is_transport(*parent));
+            let Some((receive, has_matching_receive)) = receive.zip(traces.get(&job.trace())) else { continue };
+            let [of_job, of_receive] = [job, receive].map(|span| forest.tree_of(span.index()));
+            if of_job != of_receive {
+                self.counts[of_job].is_met_by_receive |= has_matching_receive;
+                self.counts[of_receive].is_met_by_receive = true;
+            }
+        }
+    }
+
+    pub(super) fn is_met_by_receive(&self, tree: usize) -> bool {
+        self.counts[tree].is_met_by_receive
+    }
+
     fn count_below(&mut self) {
         for tree in (0..self.counts.len()).rev() {
             let (least, most) = (self.least_for_each_message(tree), self.most_with_jobs(tree));
+            let is_shared = self.forest.trees()[tree].origin != TreeOrigin::OneOfBatch;
             for source in self.forest.sources(tree) {
                 let counts = &mut self.counts[source];
-                counts.least = counts.least.saturating_add(least);
+                if is_shared {
+                    // Two shared trees may lead to the same span, so they can't be added up.
+                    counts.least += least.saturating_sub(counts.least_shared);
+                    counts.least_shared = counts.least_shared.max(least);
+                } else {
+                    counts.least += least;
+                }
                 counts.most_below = counts.most_below.saturating_add(most);
             }
         }
@@ -135,7 +178,8 @@ impl<'a> Matches<'a> {
     pub(super) fn has_step_for_each_message(&self, batch: usize) -> bool {
         let counts = self.counts[batch];
         let steps = counts.least - usize::from(counts.has_matching_root);
-        steps >= self.forest.trees()[batch].messages as usize || steps == 1 && !counts.is_received
+        steps >= self.forest.trees()[batch].messages as usize
+            || steps == 1 && self.accepts_bulk_steps && !counts.is_received
     }
 
     /// The spans of a tree that certainly meet the condition.
@@ -172,18 +216,18 @@ impl<'a> Matches<'a> {
 
     /// Whether the requests of a tree may have a match that is not among its [own](Self::own), strays aside.
     pub(super) fn may_have_others(&self, tree: usize) -> bool {
-        self.has_unseen(tree) || self.most_below(tree) > 0 || self.most_above(tree) > 0
+        self.has_unseen(tree) || self.most_below(tree) > 0 || self.most_above(tree) > 0 || self.is_met_by_receive(tree)
     }
 
     /// Whether each of this many spans of a tree certainly has a match in its request.
     pub(super) fn is_met_for(&self, tree: usize, spans: usize) -> bool {
         let counts = self.counts[tree];
-        let suffices = counts.has_matching_root || suffice(self.forest, tree, counts.least, spans);
-        counts.least > 0 && suffices || counts.is_met_above
+        let suffices = counts.has_matching_root || self.suffice(tree, counts.least, spans);
+        counts.least > 0 && suffices || counts.is_met_above || counts.is_met_by_receive
     }
-}
 
-/// Whether some steps of a tree suffice for some others. In a batch, each needs one of its own, unless one serves all.
-pub(super) fn suffice(forest: &RequestForest, tree: usize, steps: usize, others: usize) -> bool {
-    !forest.trees()[tree].is_batch() || steps == 1 || steps >= others
+    /// Whether some steps of a tree suffice for some others. In a batch, each needs one of its own.
+    pub(super) fn suffice(&self, tree: usize, steps: usize, others: usize) -> bool {
+        !self.forest.trees()[tree].is_batch() || steps >= others || steps == 1 && self.accepts_bulk_steps
+    }
 }

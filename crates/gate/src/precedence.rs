@@ -6,6 +6,7 @@ use crate::causal::EventId;
 use crate::causal::before::{ClockOrder, Finished, SpanMoments, SpanTimes};
 use causet_traces::store::ClockId;
 use foldhash::HashMap;
+use std::cell::LazyCell;
 use std::collections::BTreeMap;
 
 pub(super) enum Preceded {
@@ -58,7 +59,9 @@ impl<'a> TraceOrder<'a> {
             } else {
                 above.iter().any(&mut is_preceded_through)
             };
-            inherits[at] = inherited;
+            let mut receives =
+                subject.family.upwards(span).skip(1).take_while(|above| subject.family.is_transport(*above));
+            inherits[at] = inherited || receives.any(|receive| is_first[receive.index()]);
         }
         order.inherits = inherits;
         order
@@ -75,21 +78,26 @@ impl<'a> TraceOrder<'a> {
 
     /// For each of some spans of a tree, whether one of the firsts is its ancestor, or had finished when it started.
     pub(super) fn preceded(&self, tree: usize, seconds: &[u32]) -> Vec<Preceded> {
-        let graph = &**self.subject.graph;
+        let (store, graph) = (self.subject.store, &**self.subject.graph);
+        let earliest = self.first_to_finish(tree);
+        let by_clocks = |second: &u32| {
+            earliest.before(*second as usize, &self.times.of(store.span(*second as usize)), self.clocks())
+        };
+
+        // A search of the graph may pass all jobs of a batch, so it waits until the clocks leave something open.
         let ends: Vec<EventId> = self.firsts.own(tree).iter().filter_map(|first| graph.end(*first as usize)).collect();
         let starts: Vec<EventId> = seconds.iter().map(|second| graph.start(*second as usize)).collect();
-        let follows = graph.follow_any(&ends, &starts);
-        let may_follow = std::cell::LazyCell::new(|| graph.may_follow_any(&ends, &starts));
+        let follows = LazyCell::new(|| graph.follow_any(&ends, &starts));
+        let may_follow = LazyCell::new(|| graph.may_follow_any(&ends, &starts));
 
-        let earliest = self.first_to_finish(tree);
-        let answers = seconds.iter().zip(follows).enumerate().map(|(place, (&second, follows))| {
-            let second = self.subject.store.span(second as usize);
-            match earliest.before(second.index(), &self.times.of(second), self.clocks()) {
-                _ if self.inherits[second.index()] => Preceded::ByRequest,
-                finished if follows && finished != Finished::WithinResolution => Preceded::Causally,
-                Finished::No if may_follow[place] => Preceded::ByClocks(Finished::Unknown),
-                finished => Preceded::ByClocks(finished),
+        let answers = seconds.iter().enumerate().map(|(place, second)| match by_clocks(second) {
+            _ if self.inherits[*second as usize] => Preceded::ByRequest,
+            Finished::Yes if earliest.has_only(self.subject.family.clock(store.span(*second as usize))) => {
+                Preceded::Causally
             }
+            finished if finished != Finished::WithinResolution && follows[place] => Preceded::Causally,
+            Finished::No if may_follow[place] => Preceded::ByClocks(Finished::Unknown),
+            finished => Preceded::ByClocks(finished),
         });
         answers.collect()
     }
@@ -119,6 +127,10 @@ impl FirstToFinish {
             }
         }
         Self(by_clock)
+    }
+
+    fn has_only(&self, clock: ClockId) -> bool {
+        self.0.keys().eq([&clock])
     }
 
     /// Whether another span had finished when the one with this number started.

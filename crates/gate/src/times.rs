@@ -153,6 +153,14 @@ impl LastEnds {
         self.is_open |= other.is_open;
     }
 
+    /// Merges the smaller into the larger, so that a chain of jobs on many clocks takes linear time.
+    pub(super) fn absorb(&mut self, mut other: Self) {
+        if other.by_clock.len() > self.by_clock.len() {
+            std::mem::swap(self, &mut other);
+        }
+        self.merge(&other);
+    }
+
     /// The same for a request to which these spans may not belong.
     pub(super) fn only_possibly(mut self) -> Self {
         for end in self.by_clock.values_mut() {

@@ -4,7 +4,7 @@ use super::subject::Observed;
 use super::times::{LastEnds, RecordedTimes, TimeRange, frames};
 use causet_traces::calls::TreeOrigin;
 use causet_traces::store::ClockId;
-use foldhash::HashMap;
+use foldhash::{HashMap, HashSet};
 
 /// How long a request or a job takes with all that it leads to.
 #[derive(Clone, Copy)]
@@ -14,8 +14,8 @@ pub(super) struct TraceDuration {
     pub is_open: bool,
 }
 
-/// By the position of the first span of each tree and of each job. O((spans + links) · clocks of a request).
-pub(super) fn trace_durations(subject: &Observed<'_>) -> HashMap<usize, TraceDuration> {
+/// By the position of each wanted span, which is the first one of a tree or of a job. O((spans + links) · clocks of a batch).
+pub(super) fn trace_durations(subject: &Observed<'_>, wanted: &HashSet<usize>) -> HashMap<usize, TraceDuration> {
     let (store, family, forest) = (subject.store, subject.family, subject.forest());
     let RecordedTimes { offsets, strays } = subject.times;
     let frames = frames(store, family);
@@ -26,8 +26,9 @@ pub(super) fn trace_durations(subject: &Observed<'_>) -> HashMap<usize, TraceDur
     for at in forest.top_down() {
         let (span, root) = (store.span(at), forest.trees()[forest.tree_of(at)].root as usize);
         heads[at] = match forest.above(at) {
+            _ if at == root || forest.is_job(family, span) => at,
             [] => root,
-            [above] if at != root && !forest.is_job(family, span) => heads[*above as usize],
+            [above] => heads[*above as usize],
             _ => at,
         };
 
@@ -54,19 +55,25 @@ pub(super) fn trace_durations(subject: &Observed<'_>) -> HashMap<usize, TraceDur
         if forest.is_job(family, span) {
             ends.longest_job_ns = ends.longest_job_ns.max(span.duration());
         }
-        let with_strays = *stray_ends.entry(clock).or_insert_with(|| strays.by(clock, offsets));
-        let with_strays = with_strays.filter(|_| subject.counts_gaps());
-        let end = ends.by(clock, offsets).map(|end| with_strays.map_or(end, |stray| end.max(stray)));
-        let ns =
-            end.zip(starts.get(&at)).map(|(end, start)| end.since(*start).max(TimeRange::exact(ends.longest_job_ns)));
-        durations.insert(at, TraceDuration { ns, is_open: ends.is_open || strays.is_open });
+        if wanted.contains(&at) {
+            let with_strays = *stray_ends.entry(clock).or_insert_with(|| strays.by(clock, offsets));
+            let with_strays = with_strays.filter(|_| subject.counts_gaps());
+            let end = ends.by(clock, offsets).map(|end| with_strays.map_or(end, |stray| end.max(stray)));
+            let ns = end
+                .zip(starts.get(&at))
+                .map(|(end, start)| end.since(*start).max(TimeRange::exact(ends.longest_job_ns)));
+            durations.insert(at, TraceDuration { ns, is_open: ends.is_open || strays.is_open });
+        }
 
         let tree = forest.trees()[forest.tree_of(at)];
         if tree.origin == TreeOrigin::OneOfBatch && tree.root as usize == at {
             ends = ends.only_possibly();
         }
-        for above in forest.above(at) {
-            unfinished.entry(heads[*above as usize]).or_default().merge(&ends);
+        match forest.above(at) {
+            [] if tree.root as usize == at => {}
+            [] => unfinished.entry(tree.root as usize).or_default().absorb(ends),
+            [above] => unfinished.entry(heads[*above as usize]).or_default().absorb(ends),
+            all => all.iter().for_each(|above| unfinished.entry(heads[*above as usize]).or_default().merge(&ends)),
         }
     }
     durations

@@ -156,6 +156,7 @@ impl<'a> KeySpans<'a> {
         }
 
         let has_pooled = self.partners.iter().any(|partner| partner.is_pooled);
+        let optional = self.partners.iter().filter(|partner| partner.is_optional).count();
         let mut worst = None;
         for span in self.subjects {
             let [certain, possible] = MODALITIES.map(|modality| {
@@ -183,7 +184,8 @@ impl<'a> KeySpans<'a> {
             let is_unassigned = if possible < *wanted.start() {
                 may_have_more || has_pooled && possible > 0
             } else {
-                is_count_unknown || is_short || has_pooled && !is_met
+                let rests_on_optional = optional > 0 && (times.is_some() || certain <= optional);
+                is_count_unknown || is_short || rests_on_optional || has_pooled && !is_met
             };
 
             let trouble = match () {

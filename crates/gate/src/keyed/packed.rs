@@ -34,6 +34,8 @@ pub(super) struct Sighting {
     pub causes: Box<[SpanKey]>,
     /// Whether it is one of the steps of a batch, or stands for several of them.
     pub is_pooled: bool,
+    /// Whether it stands for steps that are too few for all messages of their batch.
+    pub is_optional: bool,
     /// Whether the recording does not show all of its request: its partners, or its causes.
     pub lacks_relatives: bool,
 }
@@ -101,8 +103,8 @@ impl PackedSightings {
     fn pack(&mut self, span: &Sighting, record: &mut RecordWriter) {
         let SpanMoments { trace_id: _, start, end, reply, request } = span.moments;
         record.id(span.id());
-        record
-            .number(u64::from(reply.is_some()) | u64::from(span.is_pooled) << 1 | u64::from(span.lacks_relatives) << 2);
+        let flags = [reply.is_some(), span.is_pooled, span.is_optional, span.lacks_relatives];
+        record.number(flags.into_iter().rfold(0, |bits, flag| bits << 1 | u64::from(flag)));
 
         // In this order, each time is usually a little after the one before it.
         let mut previous = 0;
@@ -123,7 +125,7 @@ impl PackedSightings {
         let mut record = RecordReader(&record[key_of(record).len() + size_of::<u32>()..]);
         let SpanKey { trace_id, span_id } = record.id();
         let flags = record.number();
-        let [has_reply, is_pooled, lacks_relatives] = [0, 1, 2].map(|bit| flags >> bit & 1 == 1);
+        let [has_reply, is_pooled, is_optional, lacks_relatives] = [0, 1, 2, 3].map(|bit| flags >> bit & 1 == 1);
 
         let mut earliest = 0_u64;
         let mut moment = || {
@@ -138,6 +140,7 @@ impl PackedSightings {
             span_id,
             moments,
             is_pooled,
+            is_optional,
             lacks_relatives,
             service: self.names.get(record.number()),
             operation: self.names.get(record.number()),

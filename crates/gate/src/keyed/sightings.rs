@@ -242,18 +242,20 @@ impl<'a> Reader<'a> {
             let tree = forest.tree_of(subject.span);
             let is_unrecorded = forest.trees()[tree].has_unrecorded_sender && forest.sources(tree).len() == 0;
             let may_be_above = matches.most_above(tree) > 0 && (!is_unrecorded || forest.trees()[tree].is_stray);
-            subject.sighting.lacks_relatives = may_be_above || matches.most_below(tree) > listed_below[tree];
+            subject.sighting.lacks_relatives =
+                may_be_above || matches.is_met_by_receive(tree) || matches.most_below(tree) > listed_below[tree];
             subject.sighting.is_pooled = forest.trees()[tree].is_batch();
         }
         for partner in &mut partners.spans {
             let tree = forest.tree_of(partner.span);
-            partner.sighting.is_pooled = forest.trees()[tree].is_batch() && matches.own(tree).len() > 1;
+            let is_bulk_step = matches.own(tree).len() == 1 && !observed.counts_gaps();
+            partner.sighting.is_pooled = forest.trees()[tree].is_batch() && !is_bulk_step;
         }
         partners.spans.append(&mut shared);
         matches.in_strays
     }
 
-    /// What each sender certainly has of the partners of a tree, and how many of them that accounts for. The steps of a batch
+    /// What each sender has of the partners of a tree, and how many of them that accounts for. The steps of a batch
     /// become one sighting that starts at any time from the first to the last, so that none is copied for each sender.
     fn share_of_each_message(
         &self,
@@ -270,10 +272,13 @@ impl<'a> Reader<'a> {
         let steps = Vec::from_iter(partners.iter().filter(|partner| !is_whole(partner)));
         let starts = || steps.iter().map(|step| step.sighting.moments.start);
         if let Some(first) = steps.iter().min_by_key(|step| step.sighting.moments.start.earliest)
-            && matches.has_step_for_each_message(at)
             && starts().all(|start| start.clock == first.sighting.moments.start.clock)
         {
-            let mut any = Sighting { is_pooled: steps.len() > 1, ..bare(first) };
+            let mut any = Sighting {
+                is_pooled: steps.len() > 1,
+                is_optional: !matches.has_step_for_each_message(at),
+                ..bare(first)
+            };
             any.moments.start.latest = starts().map(|start| start.latest).fold(0, u64::max);
             sightings.push(any);
             count += steps.len();
@@ -385,6 +390,7 @@ impl<'a> Reader<'a> {
             value,
             causes,
             is_pooled: false,
+            is_optional: false,
             lacks_relatives: false,
         })
     }

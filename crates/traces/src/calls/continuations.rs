@@ -251,7 +251,8 @@ fn lost_links_of(family: &Family, span: StoredSpan<'_>) -> LostLinks {
 /// A job may send a message with its own context. But beside a link to a producer, one to a consumer names an earlier
 /// attempt, or the receive.
 fn linked_senders<'a>(family: &Family, handler: StoredSpan<'a>, has_sending_parent: bool) -> Vec<StoredSpan<'a>> {
-    let mut senders = Vec::from_iter(family.linked(handler));
+    // Without a recorded link, `linked` has the sender of a message with the same id.
+    let mut senders = Vec::from_iter(family.linked(handler).take(handler.links().len()));
     senders.retain(|linked| is_sender(family, *linked, handler, has_sending_parent));
 
     let parent = family.parent(handler.index());

@@ -37,8 +37,9 @@ fn transport_spans(store: &SpanStore, family: &Family) -> FixedBitSet {
 
     // Some libraries don't say that a span receives. It shows if its children are jobs with messages of their own.
     if store.has_links() {
-        let consumers = store.classes().select(store, |span| span.kind() == SpanKind::Consumer);
-        let receives = consumers.filter(|span| is_success(*span) && has_only_linked_jobs(family, *span));
+        let may_receive = |span: StoredSpan<'_>| span.kind() == SpanKind::Consumer || may_be_loop(span);
+        let receives =
+            store.iter().filter(|span| may_receive(*span) && is_success(*span) && has_only_linked_jobs(family, *span));
         transport.extend(receives.map(StoredSpan::index));
     }
 
@@ -60,7 +61,7 @@ fn only_passes_on(family: &Family, span: StoredSpan<'_>) -> bool {
     family.children_of(span).all(|child| child.kind() == SpanKind::Consumer || is_client && !is_handling(span, child))
 }
 
-fn has_only_linked_jobs(family: &Family, span: StoredSpan<'_>) -> bool {
+pub(super) fn has_only_linked_jobs(family: &Family, span: StoredSpan<'_>) -> bool {
     let is_linked_job = |child: StoredSpan<'_>| child.kind() == SpanKind::Consumer && child.links().len() > 0;
     !family.children(span.index()).is_empty() && family.children_of(span).all(is_linked_job)
 }
@@ -79,8 +80,9 @@ fn own_parts<'a>(family: &Family, span: StoredSpan<'a>) -> Vec<StoredSpan<'a>> {
 
 fn is_loop(family: &Family, span: StoredSpan<'_>, transport: &FixedBitSet) -> bool {
     let is_part = |child: StoredSpan<'_>| transport.contains(child.index()) || child.kind() == SpanKind::Consumer;
-    span.parent() == 0
-        && matches!(span.kind(), SpanKind::Internal | SpanKind::Unspecified)
-        && is_success(span)
-        && family.children_of(span).all(is_part)
+    may_be_loop(span) && is_success(span) && family.children_of(span).all(is_part)
+}
+
+fn may_be_loop(span: StoredSpan<'_>) -> bool {
+    span.parent() == 0 && matches!(span.kind(), SpanKind::Internal | SpanKind::Unspecified)
 }

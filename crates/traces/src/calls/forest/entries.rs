@@ -1,6 +1,7 @@
 //! The calls of a service: the spans with which a request or a message of another service enters it.
 
 use super::RequestForest;
+use crate::calls::transport::has_only_linked_jobs;
 use crate::calls::{Call, Family};
 use crate::store::{SpanId, SpanKind, SpanStore, StoredSpan, Sym};
 use foldhash::HashMap;
@@ -33,6 +34,22 @@ impl Entries {
     pub fn call_of(&self, span: usize) -> usize {
         self.calls[span] as usize
     }
+
+    /// A request that only delivers jobs is no further call, unless it fails without them.
+    fn join_pushes(&mut self, family: &Family, store: &SpanStore) {
+        let servers = store.classes().select(store, |span| span.kind() == SpanKind::Server);
+        for push in servers.filter(|span| has_only_linked_jobs(family, *span) && !span.is_undecided()) {
+            let stands_for_it = |job: &StoredSpan<'_>| {
+                self.kind(job.index()) == EntryKind::Call
+                    && job.service() == push.service()
+                    && (job.has_failed() || !push.has_failed())
+            };
+            if let Some(job) = family.children_of(push).find(stands_for_it) {
+                self.kinds[push.index()] = EntryKind::Inside;
+                self.calls[push.index()] = job.index() as u32;
+            }
+        }
+    }
 }
 
 impl RequestForest {
@@ -57,6 +74,9 @@ impl RequestForest {
                 };
                 entries.kinds[at] = kind;
                 entries.calls[at] = call as u32;
+            }
+            if store.has_links() {
+                entries.join_pushes(family, store);
             }
             entries
         })

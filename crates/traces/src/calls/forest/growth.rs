@@ -32,13 +32,12 @@ pub(super) fn grow(store: &SpanStore, family: &Family) -> RequestForest {
         growth.descend();
     }
 
-    // What is left links in a circle. Its first job becomes a request.
+    // What is left links in a circle. Its first job is placed without the links that close it.
     let mut left = Vec::from_iter(store.iter().filter(|span| growth.is_unplaced(*span) && growth.is_linked(*span)));
     left.order_by_key(|job| (job.start(), job.trace_id(), job.id()));
     for job in left {
         if growth.is_unplaced(job) {
-            let tree = growth.new_tree(job, TreeOrigin::Request);
-            growth.settle(job, tree);
+            growth.place_job(job);
             growth.descend();
         }
     }
@@ -211,7 +210,11 @@ impl<'a> Growth<'a> {
 
     fn place_job(&mut self, job: StoredSpan<'a>) {
         let (store, senders, host) = (self.store, self.senders(job), self.host(job));
-        let above = senders.iter().map(|sender| store.span(*sender as usize)).chain(host);
+        let mut above = Vec::from_iter(senders.iter().map(|sender| store.span(*sender as usize)));
+        above.retain(|sender| !self.is_unplaced(*sender));
+        let messages = above.len() as u64;
+        above.extend(host.filter(|host| !self.is_unplaced(*host)));
+        let above = above.iter().copied();
         self.above.extend(above.clone().map(|span| (job.index() as u32, span.index() as u32)));
 
         let mut lost = self.jobs.map(|jobs| jobs.lost_links(job.index())).unwrap_or_default();
@@ -235,10 +238,11 @@ impl<'a> Growth<'a> {
             return self.place_below(job, sender);
         }
 
-        let tree = self.new_tree(job, TreeOrigin::Messages);
+        let is_in_circle = sources.is_empty() && lost.count() == 0;
+        let tree = self.new_tree(job, if is_in_circle { TreeOrigin::Request } else { TreeOrigin::Messages });
         let is_below_stray = sources.iter().any(|source| self.trees[*source as usize].is_stray);
         let new = &mut self.trees[tree as usize];
-        new.messages = u32::try_from(senders.len() as u64 + lost.count()).unwrap_or(u32::MAX);
+        new.messages = u32::try_from(messages + lost.count()).unwrap_or(u32::MAX);
         new.has_unrecorded_sender = lost.to_missing_spans > 0;
         new.is_stray = is_below_stray || has_ambiguous_sender || lost.dropped + lost.without_context > 0;
         self.sources.extend(sources.into_iter().map(|source| (tree, source)));
