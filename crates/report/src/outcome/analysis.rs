@@ -3,11 +3,12 @@
 use super::change::{Distinction, Timeline, TraceGroup};
 use super::waterfall::PathStep;
 use super::{
-    Changes, Comparison, Confidence, Coverage, Finding, Judge, RootCause, ServerAccount, ServerFault, SpanRef,
-    Waterfall,
+    Changes, Comparison, Confidence, Coverage, Evidence, Finding, Judge, RootCause, ServerAccount, ServerFault,
+    SpanRef, Waterfall,
 };
 use schemars::JsonSchema;
-use serde::{Deserialize, Serialize, Serializer};
+use serde::{Deserialize, Deserializer, Serialize, Serializer};
+use std::borrow::Cow;
 
 /// The part of a report about traces.
 #[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize, JsonSchema)]
@@ -15,11 +16,11 @@ pub struct Analysis {
     /// Totals; null if no traces were analyzed.
     pub summary: Option<Summary>,
     /// Findings, the most severe first; their ids are `F-1`, `F-2`, … in this order.
-    #[serde(serialize_with = "numbered", deserialize_with = "super::stored::findings")]
+    #[serde(serialize_with = "numbered", deserialize_with = "findings")]
     #[schemars(with = "Vec<Numbered<Finding>>")]
     pub findings: Vec<Finding>,
     /// Suspected root causes, the most likely first.
-    #[serde(deserialize_with = "super::stored::root_causes")]
+    #[serde(deserialize_with = "root_causes")]
     pub root_causes: Vec<RootCause>,
     /// The traces that the first cause explains. Only the page shows them.
     #[serde(skip)]
@@ -123,8 +124,37 @@ struct Numbered<F> {
 }
 
 fn numbered<S: Serializer>(findings: &[Finding], to: S) -> Result<S::Ok, S::Error> {
-    let number = |(at, finding)| Numbered { id: format!("F-{}", at + 1), finding: super::stored::finding(finding) };
+    let number = |(at, finding)| Numbered { id: format!("F-{}", at + 1), finding: marked(finding) };
     to.collect_seq(findings.iter().enumerate().map(number))
+}
+
+/// In JSON, evidence of this name stands for [`Finding::is_informational`].
+const INFORMATIONAL: &str = "informational";
+
+fn marked(finding: &Finding) -> Cow<'_, Finding> {
+    let mut marked = Cow::Borrowed(finding);
+    if finding.is_informational {
+        let mark = Evidence { name: INFORMATIONAL.to_owned(), value: 1.0, baseline: None, unit: String::new() };
+        marked.to_mut().evidence.push(mark);
+    }
+    marked
+}
+
+fn findings<'de, D: Deserializer<'de>>(from: D) -> Result<Vec<Finding>, D::Error> {
+    let mut findings = Vec::<Finding>::deserialize(from)?;
+    for finding in &mut findings {
+        finding.is_informational = finding.evidence.pop_if(|number| number.name == INFORMATIONAL).is_some();
+    }
+    Ok(findings)
+}
+
+/// In JSON, only the name of the instance shows [`RootCause::is_zone`].
+fn root_causes<'de, D: Deserializer<'de>>(from: D) -> Result<Vec<RootCause>, D::Error> {
+    let mut causes = Vec::<RootCause>::deserialize(from)?;
+    for cause in &mut causes {
+        cause.is_zone = cause.instance.as_ref().is_some_and(|name| name.starts_with("zone "));
+    }
+    Ok(causes)
 }
 
 /// The size of the analyzed data.

@@ -1,19 +1,15 @@
-//! Results of checks: verdicts and counterexamples.
+//! Results of checks: their verdicts.
 //!
 //! The verdict of a checker refers to operations by index; [`CheckResult::new`] copies the operations, so that the
 //! result does not need the history.
 
 use super::conclusion::{Headlined, with_headlines};
 use super::doubt::DoubtId;
-use super::fault::FaultWindow;
-use super::{Answer, Doubt, FaultDuring, OperationValue, Place, Unknown, fingerprint, stored};
-use causet_checkers::explain::{description, etcd_words};
-use causet_checkers::history::commands::{SILENCE_STEP, SILENCE_SUSPECTED, SKEW_STEP, SKEW_SUSPECTED};
-use causet_checkers::history::{History, OPEN, Status, Value};
-use causet_checkers::isolation::transaction_words;
-use causet_checkers::order::Sort;
+use super::{Answer, Doubt, OperationValue, Reason, Unknown, ViolatingOperation, Violation, fingerprint};
+use causet_checkers::history::commands::{SILENCE_STEP, SILENCE_SUSPECTED, SKEW_SUSPECTED};
+use causet_checkers::history::{History, Value};
 use causet_checkers::properties::linearizability::PER_KEY;
-use causet_checkers::verdict::{self, Conclusion, Verdict};
+use causet_checkers::verdict::{self, Verdict};
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 
@@ -60,7 +56,7 @@ pub struct CheckResult {
     #[schemars(with = "Option<DoubtId>")]
     pub doubt: Option<Doubt>,
     /// One counterexample for each key that violates the property.
-    #[serde(serialize_with = "with_headlines", deserialize_with = "stored::violations")]
+    #[serde(serialize_with = "with_headlines")]
     #[schemars(with = "Vec<Headlined<'static>>")]
     pub counterexamples: Vec<Violation>,
     /// How far the property holds, if it is a matter of degree. `per-key` counts keys that are linearizable one by one, and
@@ -144,147 +140,6 @@ impl CheckResult {
         let own = self.counterexamples.is_empty().then_some(self.fingerprint.as_str());
         self.counterexamples.iter().map(|example| example.fingerprint.as_str()).chain(own)
     }
-}
-
-/// A counterexample: the operations that violate the property, and the argument.
-#[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize, JsonSchema)]
-pub struct Violation {
-    /// The key; null if the history has only one object.
-    pub partition: Option<OperationValue>,
-    /// Whether the violation disappears if any of the operations is removed, apart from those that wrote the values in
-    /// question.
-    pub minimal: bool,
-    /// Index of the operation for which no valid order exists.
-    pub failed_at: Option<u64>,
-    /// The possible states of the object just before that operation.
-    pub states: Vec<String>,
-    /// The operations of the counterexample.
-    pub operations: Vec<ViolatingOperation>,
-    /// The argument, step by step.
-    pub because: Vec<Reason>,
-    /// The conclusion as data: its anomaly (`conclusion`), its words up to each operation that it mentions (`clause`), and the
-    /// `legal` results.
-    #[serde(rename = "conclusion_parts", default, skip_serializing_if = "Option::is_none", with = "stored::parts")]
-    #[schemars(with = "Vec<Reason>")]
-    pub conclusion: Option<Conclusion>,
-    /// Identifies the violation across runs. It depends on the property, the model, the input, the key and the function
-    /// of the failed operation.
-    pub fingerprint: String,
-    /// Faults that were active during the counterexample, if they are known.
-    pub faults: Vec<FaultDuring>,
-}
-
-impl Violation {
-    /// Whether a small difference between the clocks of hosts explains it.
-    #[doc(hidden)]
-    pub fn suspects_skew(&self) -> bool {
-        self.because.iter().any(|step| step.kind == SKEW_STEP)
-    }
-}
-
-/// One operation of a counterexample.
-#[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize, JsonSchema)]
-pub struct ViolatingOperation {
-    /// Index of the operation in the history.
-    pub index: u64,
-    /// The client process that called it.
-    pub process: String,
-    /// The function, such as `read`.
-    #[serde(rename = "f")]
-    pub function: String,
-    /// The key; null if the history has only one object.
-    pub key: Option<OperationValue>,
-    /// The input; null if there is none.
-    pub input: OperationValue,
-    /// The output; null if there is none, or the operation never returned.
-    pub output: OperationValue,
-    /// Position of the call in the order of all calls and returns. Only comparisons are meaningful.
-    pub call: i64,
-    /// Position of the return in the same order; null if the operation never returned.
-    #[serde(rename = "return")]
-    pub ret: Option<i64>,
-    /// Time of the call in nanoseconds; null if it was not recorded.
-    pub call_ns: Option<i64>,
-    /// Time of the return in nanoseconds; null if it was not recorded.
-    pub return_ns: Option<i64>,
-    /// The outcome.
-    pub status: OperationStatus,
-    /// The span that carries the operation; null for histories.
-    pub span_id: Option<String>,
-    /// Position in the input, if it is known.
-    #[serde(default, skip_serializing_if = "Option::is_none")]
-    pub place: Option<Place>,
-    /// Present if the operation is shown although the violation does not depend on it.
-    #[serde(rename = "context", default, skip_serializing_if = "std::ops::Not::not")]
-    pub is_context: bool,
-}
-
-impl ViolatingOperation {
-    /// The operation at an index of a history, without its place.
-    #[doc(hidden)]
-    pub fn of(history: &History, at: usize) -> Self {
-        let op = history.operation(at as u32);
-        let closed = |time: i64| (time != OPEN).then_some(time);
-        let times = history.time_ns(at);
-        Self {
-            index: at as u64,
-            process: history.process(at).to_owned(),
-            function: history.function(at).to_owned(),
-            key: (!op.key.is_nil()).then(|| op.key.clone().into()),
-            input: op.input.clone().into(),
-            output: if op.status == Status::Ok { op.output.clone().into() } else { OperationValue::default() },
-            call: op.call,
-            ret: closed(op.ret),
-            call_ns: times.map(|(call, _)| call),
-            return_ns: times.and_then(|(_, ret)| closed(ret)),
-            status: match op.status {
-                Status::Ok => OperationStatus::Ok,
-                Status::Info => OperationStatus::Info,
-                Status::Fail => OperationStatus::Fail,
-            },
-            ..Self::default()
-        }
-    }
-
-    /// The operation as text, if its model has better words than its function and values.
-    #[doc(hidden)]
-    pub fn own_words(&self) -> Option<String> {
-        let status = match self.status {
-            OperationStatus::Ok => Status::Ok,
-            OperationStatus::Info => Status::Info,
-            OperationStatus::Fail => Status::Fail,
-        };
-        let described = description(&self.function, &self.input).map(str::to_owned);
-        described
-            .or_else(|| etcd_words(&self.function, &self.input, status, &self.output))
-            .or_else(|| transaction_words(&self.input, status, &self.output))
-    }
-}
-
-/// The outcome of an operation.
-#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
-#[serde(rename_all = "snake_case")]
-pub enum OperationStatus {
-    /// It returned.
-    #[default]
-    Ok,
-    /// Its outcome is unknown: it may take effect at any time after its call, or never.
-    Info,
-    /// It had no effect.
-    Fail,
-}
-
-/// One step of an argument.
-#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
-pub struct Reason {
-    /// Which kind of argument it is, such as `returned-before`.
-    pub kind: String,
-    /// Index of the operation that the step is about.
-    pub from: u64,
-    /// Index of the second operation, if the step relates two.
-    pub to: Option<u64>,
-    /// The step in words.
-    pub text: String,
 }
 
 /// Everything in a [`CheckResult`] that does not come from the checker's verdict.
@@ -404,41 +259,5 @@ fn counterexample(history: &History, example: &verdict::Counterexample, about: &
         states: example.states.clone(),
         because: example.because.iter().map(because).collect(),
         conclusion: example.conclusion.clone(),
-    }
-}
-
-impl Violation {
-    /// Notes the faults that overlap the counterexample. `times` gives the call and the return of an operation by the
-    /// clock of the faults; if it knows none, nothing is noted, because a fault at a wrong place would mislead.
-    pub fn note_faults(
-        &mut self,
-        windows: &[FaultWindow],
-        times: impl Fn(&ViolatingOperation) -> Option<(i64, Option<i64>)>,
-    ) {
-        let mut moments: Vec<(i64, i64)> = Vec::new();
-        for operation in &self.operations {
-            let Some((call, ret)) = times(operation) else { return };
-            moments.push((call, operation.call));
-            moments.extend(ret.zip(operation.ret));
-        }
-        let first = moments.iter().map(|(time, _)| *time).min();
-
-        // Once the wrong result is there, no fault can contribute, even if another operation never returns.
-        let is_wrong = |operation: &&ViolatingOperation| Some(operation.index) == self.failed_at;
-        let is_open = self.operations.iter().find(is_wrong).is_some_and(|operation| operation.ret.is_none())
-            || self.operations.iter().all(|operation| operation.ret.is_none());
-        let last = if is_open { Some(i64::MAX) } else { moments.iter().map(|(time, _)| *time).max() };
-        let (Some(first), Some(last)) = (first, last) else { return };
-        let before = |time: i64| moments.iter().filter(|(at, _)| *at <= time).map(|(_, position)| *position).max();
-        let overlaps =
-            |window: &&FaultWindow| window.start_ns <= last && window.end_ns.is_none_or(|end_ns| end_ns >= first);
-        self.faults = (windows.iter().filter(overlaps))
-            .map(|window| FaultDuring {
-                window: window.clone(),
-                began_after: before(window.start_ns),
-                ended_after: before(window.end_ns.unwrap_or(i64::MAX)),
-            })
-            .collect();
-        self.faults.order_by_number(|fault| fault.window.start_ns);
     }
 }

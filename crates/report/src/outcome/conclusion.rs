@@ -1,12 +1,11 @@
 //! The one line that says what went wrong in a violation. Every format leads with it.
 
-use super::{Position, Reason, Report, ViolatingOperation, Violation};
+use super::{Position, Reason, ViolatingOperation, Violation};
 use causet_checkers::explain::{self, AnomalyName};
 use causet_checkers::history::Value;
 use causet_checkers::verdict::{Conclusion, case_depths};
 use schemars::JsonSchema;
 use serde::{Serialize, Serializer};
-use std::collections::{BTreeMap, BTreeSet};
 
 /// An anomaly as baselines and suppressions know it.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord)]
@@ -23,7 +22,7 @@ impl AnomalyIds {
     }
 
     /// Whether this is a lost update that a release did not report, because an earlier anomaly of its key had the same id.
-    fn was_hidden_by(&self, earlier: &Self) -> bool {
+    pub(super) fn was_hidden_by(&self, earlier: &Self) -> bool {
         self.current == AnomalyName::LostUpdate.id()
             && earlier.current != self.current
             && self.former.is_some_and(|former| earlier.include(former))
@@ -146,23 +145,5 @@ impl Violation {
             Position::Row(row) => format!("{file}row {row}"),
             Position::Byte(byte) => format!("{file}byte {byte}"),
         })
-    }
-}
-
-impl Report {
-    /// The ids of the anomalies by the fingerprint of their violation. All anomalies of one key share it.
-    #[doc(hidden)]
-    pub fn anomalies(&self) -> BTreeMap<String, BTreeSet<AnomalyIds>> {
-        let mut anomalies: BTreeMap<String, BTreeSet<AnomalyIds>> = BTreeMap::new();
-        for example in self.results.iter().flat_map(|result| &result.counterexamples) {
-            let earlier = anomalies.entry(example.fingerprint.clone()).or_default();
-            let mut ids = example.anomaly();
-            // What accepts the former id was written for the anomaly that the user saw.
-            if earlier.iter().any(|earlier| ids.was_hidden_by(earlier)) && !earlier.contains(&ids) {
-                ids.former = None;
-            }
-            earlier.insert(ids);
-        }
-        anomalies
     }
 }

@@ -46,6 +46,7 @@ mod test_change;
 mod test_verdict;
 mod unread;
 mod value;
+mod violation;
 mod waterfall;
 mod why;
 
@@ -55,9 +56,7 @@ pub use analysis::{
 };
 pub use causet_checkers::Doubt;
 pub use change::{Aspect, CallChange, CallStats, ChangeKind, Changes, Distinction, Interval, Timeline, TraceGroup};
-pub use check::{
-    CheckResult, Circumstances, LevelAnswer, Measured, OperationStatus, Reason, ViolatingOperation, Violation,
-};
+pub use check::{CheckResult, Circumstances, LevelAnswer, Measured};
 #[doc(hidden)]
 pub use clocks::{Causality, ClockComparison, ClockEntry, ComparedSpan, Diagrams, EventClock, OrderClocks, SpaceTime};
 #[doc(hidden)]
@@ -111,6 +110,7 @@ pub use span::{Place, Position, SpanRef};
 pub use test_change::{TestChange, TestChangeKind};
 pub use unread::{UnreadField, UnreadKind};
 pub use value::OperationValue;
+pub use violation::{OperationStatus, Reason, ViolatingOperation, Violation};
 pub use waterfall::PathStep;
 pub use waterfall::{LinkDirection, Waterfall, WaterfallLink, WaterfallRow};
 pub use why::{

@@ -1,13 +1,14 @@
 //! The whole result of a command.
 
 use super::{
-    Analysis, Changes, CheckResult, Excuse, Exhibits, Expectation, Filtered, Gate, Glance, InputAccount, InputError,
-    LabReport, LiveRun, MatchingTrace, Order, OrderClocks, PairCoverage, ProvokedPair, QueryRow, Race, RaceCoverage,
-    Remark, Repair, SelectionValue, Severity, Simulation, TestChange, TimedEvent, Unknown, UnreadField, Why,
+    Analysis, AnomalyIds, Changes, CheckResult, Excuse, Exhibits, Expectation, Filtered, Gate, Glance, InputAccount,
+    InputError, LabReport, LiveRun, MatchingTrace, Order, OrderClocks, PairCoverage, ProvokedPair, QueryRow, Race,
+    RaceCoverage, Remark, Repair, SelectionValue, Severity, Simulation, TestChange, TimedEvent, Unknown, UnreadField,
+    Why,
 };
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 
 /// The result of a command. Each kind of question has its own section.
 #[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize, JsonSchema)]
@@ -21,6 +22,7 @@ pub struct Report {
     /// What was read from each input.
     pub inputs: Vec<InputAccount>,
     /// Results of checks: one for each input and property.
+    #[serde(deserialize_with = "super::stored::results")]
     pub results: Vec<CheckResult>,
     /// Results of the analysis of traces.
     #[serde(flatten, deserialize_with = "super::stored::analysis")]
@@ -116,6 +118,22 @@ pub struct Report {
 }
 
 impl Report {
+    /// The ids of the anomalies by the fingerprint of their violation. All anomalies of one key share it.
+    #[doc(hidden)]
+    pub fn anomalies(&self) -> BTreeMap<String, BTreeSet<AnomalyIds>> {
+        let mut anomalies: BTreeMap<String, BTreeSet<AnomalyIds>> = BTreeMap::new();
+        for example in self.results.iter().flat_map(|result| &result.counterexamples) {
+            let earlier = anomalies.entry(example.fingerprint.clone()).or_default();
+            let mut ids = example.anomaly();
+            // What accepts the former id was written for the anomaly that the user saw.
+            if earlier.iter().any(|earlier| ids.was_hidden_by(earlier)) && !earlier.contains(&ids) {
+                ids.former = None;
+            }
+            earlier.insert(ids);
+        }
+        anomalies
+    }
+
     /// An empty report of a command.
     pub fn new(command: &str) -> Self {
         Self { command: command.to_owned(), ..Self::default() }

@@ -1,53 +1,24 @@
-//! Where a JSON report differs from its types: some fields are stored inside others, and earlier releases had them only in texts.
+//! Reads the reports of earlier releases, which have in their texts what is now in fields.
 
 use super::gate::ROW_MARK;
 use super::{
-    Analysis, Bottleneck, Evidence, Expectation, ExpectationKind, Finding, Gap, Gate, PairOutcome, Reason, RootCause,
-    Violation, WaitKind, fingerprint,
+    Analysis, Bottleneck, CheckResult, Expectation, ExpectationKind, Gap, Gate, PairOutcome, Reason, Violation,
+    WaitKind, fingerprint,
 };
 use causet_checkers::explain::{AnomalyName, concluding_step};
 use causet_checkers::verdict::{Clause, Conclusion};
 use serde::{Deserialize, Deserializer};
-use std::borrow::Cow;
 
-/// The name of the evidence that stands for [`Finding::is_informational`].
-const INFORMATIONAL: &str = "informational";
-
-pub(super) fn finding(finding: &Finding) -> Cow<'_, Finding> {
-    let mut stored = Cow::Borrowed(finding);
-    if finding.is_informational {
-        let mark = Evidence { name: INFORMATIONAL.to_owned(), value: 1.0, baseline: None, unit: String::new() };
-        stored.to_mut().evidence.push(mark);
-    }
-    stored
-}
-
-pub(super) fn findings<'de, D: Deserializer<'de>>(from: D) -> Result<Vec<Finding>, D::Error> {
-    let mut findings = Vec::<Finding>::deserialize(from)?;
-    for finding in &mut findings {
-        finding.is_informational = finding.evidence.pop_if(|number| number.name == INFORMATIONAL).is_some();
-    }
-    Ok(findings)
-}
-
-pub(super) fn root_causes<'de, D: Deserializer<'de>>(from: D) -> Result<Vec<RootCause>, D::Error> {
-    let mut causes = Vec::<RootCause>::deserialize(from)?;
-    for cause in &mut causes {
-        cause.is_zone = cause.instance.as_ref().is_some_and(|name| name.starts_with("zone "));
-    }
-    Ok(causes)
-}
-
-pub(super) fn violations<'de, D: Deserializer<'de>>(from: D) -> Result<Vec<Violation>, D::Error> {
-    let mut violations = Vec::<Violation>::deserialize(from)?;
-    for violation in &mut violations {
+pub(super) fn results<'de, D: Deserializer<'de>>(from: D) -> Result<Vec<CheckResult>, D::Error> {
+    let mut results = Vec::<CheckResult>::deserialize(from)?;
+    for violation in results.iter_mut().flat_map(|result| &mut result.counterexamples) {
         violation.conclusion = violation.conclusion.take().or_else(|| parse_conclusion(violation));
         for operation in &mut violation.operations {
             operation.is_context |=
                 violation.because.iter().any(|step| step.kind == "context" && step.from == operation.index);
         }
     }
-    Ok(violations)
+    Ok(results)
 }
 
 pub(super) fn gate<'de, D: Deserializer<'de>>(from: D) -> Result<Option<Gate>, D::Error> {
@@ -148,41 +119,4 @@ fn find_outside_values(sentence: &str, words: &str) -> Option<usize> {
 
     // A shortened string has no closing quote.
     sentence.find(words).filter(|&first| sentence.contains('…') && sentence.rfind(words) == Some(first))
-}
-
-/// A conclusion as `conclusion_parts`, whose kinds `docs/reference/json-ids.md` lists.
-pub(super) mod parts {
-    use super::{Clause, Conclusion, Reason};
-    use serde::{Deserialize, Deserializer, Serializer};
-
-    pub fn serialize<S: Serializer>(conclusion: &Option<Conclusion>, to: S) -> Result<S::Ok, S::Error> {
-        let Some(Conclusion { anomaly, operation, other, clauses, legal }) = conclusion else {
-            return to.serialize_none();
-        };
-        let part = |kind: &str, to: Option<u32>, text: &String| Reason {
-            kind: kind.to_owned(),
-            from: u64::from(*operation),
-            to: to.map(u64::from),
-            text: text.clone(),
-        };
-
-        let mut parts = vec![part("conclusion", *other, anomaly)];
-        parts.extend(clauses.iter().map(|clause| part("clause", clause.operation, &clause.text)));
-        parts.extend(legal.iter().map(|list| part("legal", None, list)));
-        to.collect_seq(parts)
-    }
-
-    pub fn deserialize<'de, D: Deserializer<'de>>(from: D) -> Result<Option<Conclusion>, D::Error> {
-        let parts = Vec::<Reason>::deserialize(from)?;
-        let of_kind = |kind: &'static str| parts.iter().filter(move |part| part.kind == kind);
-        let cited = |part: &Reason| part.to.map(|index| index as u32);
-
-        Ok(of_kind("conclusion").next().map(|head| Conclusion {
-            anomaly: head.text.clone(),
-            operation: head.from as u32,
-            other: cited(head),
-            clauses: of_kind("clause").map(|part| Clause { text: part.text.clone(), operation: cited(part) }).collect(),
-            legal: of_kind("legal").next().map(|part| part.text.clone()),
-        }))
-    }
 }
