@@ -130,7 +130,7 @@ fn outcomes_and_units_are_found_wherever_a_recorder_has_them() {
     for (text, code, said) in [
         (late, 3, "1 pending"),
         (result, 0, "the result `timeout`"),
-        (zero.to_owned(), 0, "holds"),
+        (zero.to_owned(), 3, "every read found nothing"),
         (table("start_ms,latency", "100,50", "110,10"), 0, "holds"),
         (table("start_ms,end", "100,150", "160,170"), 1, "violated"),
         (table("start,duration_ms", "1772366400000,10", "1772366400500,10"), 2, "`start` has no unit"),

@@ -164,7 +164,7 @@ fn a_mapping_decides_in_its_own_table_and_its_flags_in_all() {
     let azure = r#""timestamp":"2026-09-21T14:13:01Z","id":"a1","name":"GET","success":true,"duration":9,"itemType":"request",
         "operation_Id":"b1","declined":true"#;
     for (mapping, fields, code, text) in [
-        ("duration = 'took_ms'", format!(r#"{ids},"took_ms":900,"end":1790000000000"#), 1, "900ms"),
+        ("duration = 'took_ms'", format!(r#"{ids},"took_ms":900,"end":1790000000000"#), 3, "is 900ms"),
         ("duration = 'took'\nduration-unit = 'us'", format!(r#"{ids},"duration":900"#), 1, "900ms"),
         ("error = 'declined'", azure.to_owned(), 1, "100"),
         ("ignore = 'failed'", azure.replace("declined", "failed"), 0, "holds"),

@@ -49,6 +49,7 @@ mod value;
 mod violation;
 mod waterfall;
 mod why;
+mod withheld;
 
 pub use analysis::{
     Analysis, Bottleneck, CausalSummary, Dependency, ExactSummary, OperationStats, ProblemCount, RequestCost,
