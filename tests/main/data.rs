@@ -276,6 +276,7 @@ fn examples_of_formats_are_recognised_and_read() {
 fn exact_events_give_the_order_that_they_state() {
     let traces = files_of_type("testdata/exact", "jsonl");
     assert!(!traces.is_empty());
+    let origin = regex::Regex::new(r#"(?m),"trace_id":.*\}$"#).unwrap();
     for path in traces {
         let spans = decoded("otlp-json", fs::read(&path).unwrap()).spans.finish();
         let order = ExactOrder::new(&spans).unwrap();
@@ -283,7 +284,6 @@ fn exact_events_give_the_order_that_they_state() {
         let formats::Writes::Order(write) = by_id("causal-jsonl").unwrap().writes else { panic!("it has an order") };
         write(&mut order.rows(&spans), &mut written).unwrap();
         // The files have only the clocks.
-        let origin = regex::Regex::new(r#"(?m),"trace_id":.*\}$"#).unwrap();
         let written = origin.replace_all(str::from_utf8(&written).unwrap(), "}").into_owned();
 
         let expected = path.with_extension("order");

@@ -99,9 +99,7 @@ fn races_come_before_changed_calls_and_the_cause() {
     report.analysis.compared = Some(Comparison { reference: window, suspect: window, searched: false, new: 0.0 });
     report.analysis.root_causes.push(RootCause { service: "pricing".to_owned(), ..RootCause::default() });
 
-    let mut race = Race::default();
-    race.object = "accounts".to_owned();
-    race.certainty = Certainty::Observed;
+    let race = Race { object: "accounts".to_owned(), certainty: Certainty::Observed, ..Race::default() };
     report.set_races(vec![race], RaceCoverage::default());
 
     let markdown = by_id("markdown").unwrap().render(&report, &Look::default());

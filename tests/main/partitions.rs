@@ -245,9 +245,7 @@ fn a_diff_has_the_changes_from_memory_however_small_its_sample() {
     let with = |sample_spans| {
         let spill = (Scale { sample_spans, partition_spans: 2000, ..TINY }, &*folder);
         let options = DiffOptions { fail_on: Some(Severity::Medium), ..DiffOptions::default() };
-        causet_report::outcome::Report::from(
-            pipeline::diff_in_partitions((&head, &base), &options, spill, &context).unwrap().unwrap(),
-        )
+        pipeline::diff_in_partitions((&head, &base), &options, spill, &context).unwrap().unwrap()
     };
     let mut all = Vec::new();
     differences(&json!(with(TINY.sample_spans)), &json!(expected), "", &mut all);

@@ -178,12 +178,9 @@ fn a_query_in_batches_is_that_of_everything() {
         let inputs = write_files(&folder, random, seed % 2 > 0);
         let all = pipeline::read(&inputs, &context);
         for round in 0..12 {
-            let mut options = QueryOptions::default();
-            options.by = random
-                .choose(&[&["operation"][..], &["route"], &["zone", "service", "rout"]])
-                .iter()
-                .map(|it| it.to_string())
-                .collect();
+            let by = random.choose(&[&["operation"][..], &["route"], &["zone", "service", "rout"]]);
+            let mut options =
+                QueryOptions { by: by.iter().map(|it| it.to_string()).collect(), ..QueryOptions::default() };
             let condition = (random.below(2) == 0).then(|| random.choose(&conditions).to_owned());
             options.sums.extend((random.below(3) == 0).then(|| random.choose(&["size", "route"]).to_owned()));
             options.percentiles.extend((random.below(3) == 0).then(|| "size".to_owned()));

@@ -20,7 +20,7 @@ use std::process::Command;
 /// The Rust programs that the manual of the last release shows.
 #[cfg(feature = "serve")]
 #[path = "../../testdata/released/promised/documented.rs"]
-#[allow(dead_code, clippy::all, clippy::pedantic, reason = "copied from the manual")]
+#[allow(dead_code, clippy::all, clippy::allow_attributes_without_reason, reason = "copied from the manual")]
 #[rustfmt::skip]
 mod documented;
 

@@ -56,10 +56,8 @@ fn verdict_on_history(judgement: &Judgement) -> Option<Answer> {
 
 /// `causet check` without options, but with the simulator's limit.
 fn check(data: &Data) -> Report {
-    let mut request = CheckOptions::default();
-    request.follows_workload = true;
-    request.steps = Some(lab::MOST_STEPS);
-    request.shrink = Shrink::Off;
+    let steps = Some(lab::MOST_STEPS);
+    let request = CheckOptions { follows_workload: true, steps, shrink: Shrink::Off, ..CheckOptions::default() };
     causet_pipeline::check(data, &request, &Context::default())
 }
 

@@ -140,7 +140,7 @@ impl TrialArguments {
             _ if !self.model.names_model() => return Err("the options of a model need --model".to_owned()),
             _ => {}
         }
-        Ok(test.checked_by(self.model.apply(options.into(), &self.reporting)?))
+        Ok(test.checked_by(self.model.apply(options, &self.reporting)?))
     }
 
     /// The test of a cluster file's workload. The command line overrides what the client declares.
@@ -158,7 +158,7 @@ impl TrialArguments {
         }
 
         let guarantee = Guarantee::Properties { model: workload.model.clone(), properties: options.properties.clone() };
-        let request = self.model.or(&workload.model, &workload.model_options).apply(options.into(), &self.reporting)?;
+        let request = self.model.or(&workload.model, &workload.model_options).apply(options, &self.reporting)?;
         let test = ClusterTest::new(trial, workload.id, guarantee).checked_by(request);
         Ok(ClusterTest { tries_stronger: self.property.is_empty(), ..test })
     }

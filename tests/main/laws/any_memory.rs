@@ -53,7 +53,7 @@ fn gate(desk: &Desk, configuration: &str, scale: Option<Scale>) -> Report {
     let text = format!("[traces]\ninputs = 'head'\n[analyze]\nfail-on = 'high'\n{configuration}");
     let plan = Plan::new(causet_gate::config::parse(&desk.join("causet.toml"), text).unwrap()).unwrap();
     let context = Context::default();
-    plan.run_at(&Inputs::default(), (scale.unwrap_or_else(|| Scale::of(&context)), desk.as_ref()), &context).into()
+    plan.run_at(&Inputs::default(), (scale.unwrap_or_else(|| Scale::of(&context)), desk.as_ref()), &context)
 }
 
 fn any_scale(random: &mut Random) -> Scale {
@@ -370,8 +370,7 @@ fn a_filter_takes_a_route_or_any_name_that_it_replaces() {
         let options = AnalyzeOptions { filter, ..AnalyzeOptions::default() };
         let report: Report =
             pipeline::analyze_paths(&Inputs::new([desk.path("head")]), &[], &options, &|_| {}, &Context::default())
-                .unwrap()
-                .into();
+                .unwrap();
 
         assert_eq!(report.filtered.unwrap().matching.spans, 80, "{asked}");
         assert_eq!(report.analysis.tables.unwrap().operations[0].operation, format!("GET /articles/{shown}"));

@@ -31,8 +31,7 @@ fn a_replay_without_a_change_is_the_same_run() {
     let experiment = experiment("partition,crash,drop,clog", 3);
     let config = experiment.config(Recording::History);
     let (recorded, tape) = vary(experiment.system, &config, &Variation::default());
-    let mut variation = Variation::default();
-    variation.tape = Some(&tape);
+    let variation = Variation { tape: Some(&tape), ..Variation::default() };
     assert_eq!(fingerprint(&recorded), fingerprint(&simulate(experiment.system, &config)));
     assert_eq!(fingerprint(&recorded), fingerprint(&vary(experiment.system, &config, &variation).0));
 }
@@ -46,8 +45,7 @@ fn the_bug_can_be_switched_off_for_the_step_that_broke_an_invariant() {
     let (step, invariant) = causes.breaches[0];
     assert!(invariant == "fresh-reads" && causes.bug_steps.contains(&step));
     let without = |steps| {
-        let mut variation = Variation::default();
-        variation.bug_off = steps;
+        let variation = Variation { bug_off: steps, ..Variation::default() };
         vary(experiment.system, &config, &variation).0
     };
     let changed = without(u64::from(step)..u64::from(step) + 1);

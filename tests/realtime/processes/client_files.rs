@@ -2,7 +2,7 @@
 
 use super::clusters::{Project, assert_says};
 use super::{finish, finish_early, trial, verdicts};
-use crate::kit::{Ran, until};
+use crate::kit::{Launch, Ran, until};
 use serde_json::Value;
 use std::collections::BTreeSet;
 use std::fs;

@@ -60,7 +60,7 @@ impl ClusterTest {
     }
 
     fn request(&self, model: &str, properties: &[String]) -> CheckOptions {
-        self.request.clone().unwrap_or_else(|| options(model, properties).into())
+        self.request.clone().unwrap_or_else(|| options(model, properties))
     }
 
     /// Starts the cluster, runs clients and faults, stops it, and writes the files.

@@ -2,7 +2,7 @@
 
 use crate::cases::{Case, cases};
 use causet_report::outcome::{Report, fingerprint};
-use std::collections::HashMap;
+use foldhash::HashMap;
 use std::ops::Range;
 
 /// How the files of a store begin, with a 0 for each digit.

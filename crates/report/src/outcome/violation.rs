@@ -188,8 +188,8 @@ pub struct Reason {
 
 /// A conclusion as `conclusion_parts`, whose kinds `docs/reference/json-ids.md` lists.
 mod parts {
-    use super::{Clause, Conclusion, Reason};
-    use serde::{Deserialize, Deserializer, Serializer};
+    use super::*;
+    use serde::{Deserializer, Serializer};
 
     pub fn serialize<S: Serializer>(conclusion: &Option<Conclusion>, to: S) -> Result<S::Ok, S::Error> {
         let Some(Conclusion { anomaly, operation, other, clauses, legal }) = conclusion else {

@@ -193,8 +193,7 @@ fn arrange(events: &mut Vec<TraceEvent<'_>>, rank: &dyn Fn(u32) -> u64, vectors:
 
 /// Draws some of `total` events.
 fn excerpt(events: &[TraceEvent<'_>], total: usize) -> RunExcerpt {
-    let mut excerpt = RunExcerpt::default();
-    excerpt.omitted_events = (total - events.len()) as u64;
+    let mut excerpt = RunExcerpt { omitted_events: (total - events.len()) as u64, ..RunExcerpt::default() };
 
     for (event, position) in events.iter().zip(0..) {
         let node = excerpt.nodes.iter().position(|node| node.name == event.node).unwrap_or(excerpt.nodes.len());

@@ -371,7 +371,7 @@ impl Arguments {
             manifest.model_options = pairs.map(|(name, value)| (name.clone(), json_text(value))).collect();
         });
         run.failures.extend(amended.err());
-        let mut report = trial::check(&test.checked_by(options.into()), run, context);
+        let mut report = trial::check(&test.checked_by(options), run, context);
         let history = trial.out.join(causet_harness::runner::HISTORY_FILE).display().to_string();
         remarks.into_iter().for_each(|(kind, text)| report.remark(&history, kind, [text]));
         report

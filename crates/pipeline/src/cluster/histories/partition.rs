@@ -188,9 +188,9 @@ impl Gathered {
         let steps = example.because.iter_mut().flat_map(|step| [Some(&mut step.from), step.to.as_mut()]).flatten();
         steps.chain(&mut example.failed_at).for_each(|index| *index = row(*index).index);
         if let Some(conclusion) = &mut example.conclusion {
-            let relocated = |index: u32| row(index.into()).index as u32;
-            conclusion.operation = relocated(conclusion.operation);
-            conclusion.cited_mut().for_each(|cited| *cited = cited.map(relocated));
+            let relocate = |index: &mut u32| *index = row((*index).into()).index as u32;
+            conclusion.cited_mut().flatten().for_each(relocate);
+            relocate(&mut conclusion.operation);
         }
     }
 }
