@@ -77,6 +77,14 @@ doubts! {
         "The recording does not say how a key began.",
         answer: "the model option `initial` states it";
 
+    // Questions about traces.
+    UnmeasuredEntry = "unmeasured-entry",
+        "An entry of the baseline accepts an expectation without its value, which may be much worse now.",
+        answer: "`causet baseline update` fills in the present value";
+    PossibleIds = "possible-ids",
+        "Names that differ only in a part may be one route with ids, or several routes.",
+        answer: "their names may differ only in ids; record `http.route`, or list `routes` under [spans] in causet.toml";
+
     // Limits of histories.
     Sampled = "sampled", "The traces are sampled, and a pass covers the operations that were kept.";
     MissingCommands = "missing-commands", "The recording lacks commands, and a pass covers those that it has.";

@@ -187,6 +187,9 @@ pub(super) struct Configuration {
     /// Ignore causet.toml
     #[arg(long, conflicts_with = "config")]
     pub no_config: bool,
+    /// The file of `--config` may be a pipe, which can be read only once.
+    #[arg(skip)]
+    pub named: std::sync::OnceLock<Result<Loaded, InputError>>,
 }
 
 impl Configuration {
@@ -204,7 +207,7 @@ impl Configuration {
             return Ok(None);
         }
         if let Some(path) = &self.config {
-            return config::load(path).map(Some);
+            return self.named.get_or_init(|| config::load(path)).clone().map(Some);
         }
         let folder = std::env::current_dir().map_err(|error| InputError {
             path: ".".to_owned(),

@@ -89,6 +89,7 @@ mod stale_leaders;
 mod structure;
 mod tidy;
 mod trace_context;
+mod trace_doubts;
 mod tracers;
 mod units;
 mod unmerged_ids;

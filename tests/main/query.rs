@@ -158,7 +158,7 @@ fn csv_has_no_formulas_and_keeps_numbers() {
 #[test]
 fn what_csv_has_no_place_for_goes_to_standard_error() {
     let damaged = format!("{}\n{{\"resourceSpans\": [1 2\n", traces(&[json!({"http.route": "/"})]));
-    let ran = query(&damaged, &["--by", "http.rout", "--report", "csv"]).exits(0);
+    let ran = query(&damaged, &["--by", "http.rout", "--report", "csv"]).exits(3);
     assert_eq!(ran.stdout, "http.rout,count,errors,p50_ns,p90_ns,p99_ns\n,1,0,1000000,1000000,1000000\n");
     ran.warns("did you mean `http.route`?").warns("is unreadable");
     query(&damaged, &["--strict"]).exits(2);

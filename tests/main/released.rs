@@ -197,6 +197,12 @@ fn the_files_of_0_1_7_give_what_they_gave() {
     }
 }
 
+/// The upgrade step for a baseline up to 0.1.8, whose expectations have no values.
+fn fill_in_baseline(folder: &Desk) {
+    folder.run("gate").exits(3).says("unmeasured-entry");
+    folder.run("baseline update").exits(0);
+}
+
 #[test]
 fn the_files_of_0_1_8_give_what_they_gave() {
     let folder = stored_by(&[RELEASE_0_1_8]);
@@ -270,6 +276,7 @@ fn the_files_of_0_1_2_open_whole() {
     let folder = stored_by(&[RELEASE_0_1_2]);
     assert_indexed_store_is_whole(&folder);
 
+    fill_in_baseline(&folder);
     let report = folder.run("gate --report json").exits(0).json();
     assert_eq!(report["summary"]["spans"], 10_040);
     assert_eq!(elements(&report["gate"]["excuses"]).count(), 14);
@@ -315,6 +322,7 @@ fn every_fingerprint_of_the_baseline_matches() {
     let baseline = folder.join("causet-baseline.json");
     let fingerprints = values(&parse(&fs::read_to_string(&baseline).unwrap())["entries"], "fingerprint");
     assert_eq!(fingerprints.len(), 6);
+    fill_in_baseline(&folder);
     let report = folder.run("gate --report json").exits(0).json();
     assert_eq!(values(&report["gate"]["excuses"], "key"), fingerprints);
     // It is the baseline that lets the gate pass.
@@ -331,6 +339,7 @@ fn the_report_deserializes_and_its_fields_are_written() {
     let report: Report = serde_json::from_str(&text).unwrap();
     let rewritten = causet::report::by_id("json").unwrap().render(&report, &causet::report::Look::default());
     assert_none_lost(released.difference(&fields(&parse(&rewritten), "")));
+    fill_in_baseline(&folder);
     assert_none_lost(released.difference(&fields(&folder.run("gate --report json").exits(0).json(), "")));
 }
 

@@ -313,7 +313,6 @@ fn a_new_or_renamed_route_is_no_id() {
     let calls = |paths: &str| Vec::from_iter(paths.split(' ').flat_map(|path| vec![format!("GET /api/{path}"); 90]));
 
     for (old, new) in [
-        ("checkout", "download"),
         ("v1/jobs", "v2/jobs"),
         ("v1beta1/jobs", "v1beta2/jobs"),
         ("orders/1041", "basket/1187"),
@@ -330,13 +329,18 @@ fn a_new_or_renamed_route_is_no_id() {
         ("2fa mfa", "mfa"),
         ("s3sync oauth2", "oauth2"),
         ("k3xq9mzt sha256sums", "p7wd2hav"),
-        ("xlsx", "pptx"),
-        ("wyszukiwanie", "przyszlych"),
         ("2023-10-01 2024-01-01", "2024-01-01"),
     ] {
         desk.write("base.jsonl", traffic(&calls(old), 5 * MS));
         desk.write("head.jsonl", traffic(&calls(new), 5 * MS));
         desk.run("diff base.jsonl head.jsonl --fail-on medium").assert_exit(&[1], (old, new));
+    }
+
+    // A word that replaces another may also be the name of a user.
+    for (old, new) in [("checkout", "download"), ("xlsx", "pptx"), ("wyszukiwanie", "przyszlych")] {
+        desk.write("base.jsonl", traffic(&calls(old), 5 * MS));
+        desk.write("head.jsonl", traffic(&calls(new), 5 * MS));
+        desk.run("diff base.jsonl head.jsonl --fail-on medium").assert_exit(&[3], (old, new));
     }
 }
 

@@ -217,3 +217,20 @@ fn a_guessed_route_exposes_no_value_of_a_statement() {
         assert_eq!(report.contains("janedoe"), key == "note", "{report}");
     }
 }
+
+#[test]
+fn calls_that_move_to_a_name_that_may_be_an_id_are_unknown() {
+    for place in [Place::Request, Place::Call] {
+        for (base, head) in [
+            (vec![fast("alice", 60)], vec![fast("bob", 60)]),
+            (vec![fast("alice", 60), fast("bob", 60)], vec![fast("carol", 60), fast("dave", 60)]),
+        ] {
+            let desk = desk_with(place, &base, &head);
+            desk.run("diff base.jsonl head.jsonl --fail-on medium").exits(3).says("possible-ids");
+        }
+    }
+
+    // Nothing has taken over these calls.
+    let desk = desk_with(Place::Request, &[fast("alice", 60), fast("bob", 60)], &[fast("bob", 60)]);
+    desk.run("diff base.jsonl head.jsonl --fail-on medium").exits(1);
+}

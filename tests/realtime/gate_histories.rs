@@ -370,7 +370,13 @@ fn old_histories_beside_spans_are_named_or_rejected() {
     folder.run("init --traces traces --histories histories").exits(0);
     assert!(last_line(4).split(';').next().unwrap().ends_with("the command wrote no history to histories"));
 
-    folder.write("causet.toml", folder.read("causet.toml").replace("fresh-histories", "# "));
+    folder.write("causet.toml", folder.read("causet.toml").replace("fresh-histories", "# fresh-histories"));
+    last_line(4);
+
+    folder.write(
+        "causet.toml",
+        folder.read("causet.toml").replace("# fresh-histories = true", "fresh-histories = false"),
+    );
     assert!(last_line(0).contains("1 old history file"));
 }
 

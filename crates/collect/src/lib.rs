@@ -78,6 +78,8 @@ pub struct CollectOptions {
     pub cluster: Option<ClusterOptions>,
     /// What to check the operations in spans for. A check without any property takes the promise that each operation declares.
     pub checks: Vec<CheckOptions>,
+    /// The gate whose baseline and suppressions keep a violation from failing the run.
+    pub gate: Option<Arc<causet_pipeline::plan::Plan>>,
     /// Thresholds of the detectors.
     pub thresholds: Settings,
     /// How late spans may be, after others of the same trace.
@@ -121,6 +123,7 @@ impl Default for CollectOptions {
             tls: None,
             cluster: None,
             checks: Vec::new(),
+            gate: None,
             thresholds: Settings::default(),
             delay: Duration::from_secs(10),
             hosts: Vec::new(),

@@ -1,5 +1,5 @@
 //! `causet-baseline.json`: known violations and findings. They are still shown but do not fail the gate, unless their
-//! severity rises.
+//! severity rises, or the value of an expectation is worse by more than half.
 //!
 //! The entry of a violation has its anomaly after the fingerprint, as in `3f2a…/stale-read`, and accepts no other anomaly. Entries of
 //! 0.1.5 and earlier have only the fingerprint, and accept any. Up to 0.1.7, lost updates had the ids of wrong reads, so a later
@@ -92,8 +92,18 @@ impl KnownIssues {
                 let (key, reason) = (problem_of(known).to_owned(), "known problem".to_owned());
                 gate.accept(Excuse { key, kind: ExcuseKind::Baseline, reason });
             }
+            for (known, _) in difference.changed.iter().filter(|(known, issue)| issue.has_worse_values(known)) {
+                let message = format!("{} is known, but worse by more than half, or in another part", known.show());
+                gate.warnings.push(Warning { place: FILE_NAME.to_owned(), message });
+            }
         }
         difference.gone.into_iter().cloned().collect()
+    }
+
+    /// The entries that accept an expectation of the report without saying which value.
+    pub fn without_values(&self, report: &Report) -> Vec<&Issue> {
+        let failing = BTreeSet::from_iter(report.issues().into_iter().map(|issue| issue.fingerprint));
+        self.entries.iter().filter(|entry| entry.lacks_values() && failing.contains(&entry.fingerprint)).collect()
     }
 }
 

@@ -29,6 +29,8 @@ pub(super) struct Claim {
     within_resolution: usize,
     /// The cases whose order the clocks can't tell.
     unordered: Count,
+    /// Whether a trace has several roots.
+    has_several_roots: bool,
     /// What is wrong in the first one.
     fault: Option<String>,
 }
@@ -57,6 +59,7 @@ impl Claim {
         self.cases.merge(other.cases);
         self.is_proven |= other.is_proven;
         self.in_strays += other.in_strays;
+        self.has_several_roots |= other.has_several_roots;
         self.by_clock += other.by_clock;
         self.within_resolution += other.within_resolution;
         self.unordered.merge(other.unordered);
@@ -104,7 +107,12 @@ impl Claim {
             (.., 0) => holds(format!("{first} happens before {second} in {all} of {all} cases{clocks}")),
             _ => violated(format!("{first} does not happen before {second} in {found} of {all} cases{clocks}")),
         };
-        (Evaluation::new(answer, detail, self.cases.examples.spans()), is_certain)
+        (Evaluation { offenders: *found, ..Evaluation::new(answer, detail, self.cases.examples.spans()) }, is_certain)
+    }
+
+    /// Whether lost spans can explain all traces that `unbroken` has found.
+    pub(super) fn only_lacks_spans(&self) -> bool {
+        self.fault.is_some() && !self.has_several_roots
     }
 }
 
@@ -126,6 +134,7 @@ impl Traces<'_> {
         let wanted = wanted.collect::<Result<Vec<_>, _>>()?;
         let (store, family, forest) = (self.subject.store, self.subject.family, self.subject.forest());
         let (mut broken, mut fault, mut unseen) = (Vec::new(), None, 0);
+        let mut has_several_roots = false;
         let traces = store.spans_by_trace();
         for spans in traces.iter() {
             let span = |&at: &u32| store.span(at as usize);
@@ -140,6 +149,7 @@ impl Traces<'_> {
             let mut lacking = wanted.iter().filter(|(spans, _)| request.is_some_and(|tree| !spans.is_met_for(tree, 1)));
             unseen += lacking.clone().count();
             let absent = lacking.find(|(spans, _)| request.is_some_and(|tree| spans.most_below(tree) == 0));
+            has_several_roots |= roots > 1;
             let why = match (roots, orphan, absent) {
                 (_, Some(_), _) => "has spans whose parent is missing".to_owned(),
                 (0, None, _) => "has no root".to_owned(),
@@ -154,6 +164,7 @@ impl Traces<'_> {
         Ok(Claim {
             cases: Count::of(store, &broken, store.traces().len(), unseen),
             is_proven: true,
+            has_several_roots,
             fault,
             ..Claim::default()
         })

@@ -15,7 +15,7 @@ use super::subject::{arguments, name_of};
 use super::tally::EXEMPLARS;
 use crate::conditions::syntax::{self, Node, NodeKind, Operator};
 use crate::conditions::{absent_attributes, concerns_outcome, concerns_relatives, keys_in, other_names};
-use crate::outcome::{Answer, SpanRef};
+use crate::outcome::{Answer, FailingValue, SpanRef};
 use crate::store::SpanStore;
 use crate::units::counted;
 
@@ -182,7 +182,11 @@ impl Judge<'_> {
                 Ok(Evaluation { answer, exemplars: Vec::new(), ..inner })
             }
             NodeKind::Compare(_, left, _) => self.unless_faked(node, left, pass),
-            _ => self.unless_faked(node, node, pass),
+            _ => {
+                let judged = self.unless_faked(node, node, pass)?;
+                let offenders = FailingValue::TooHigh(judged.offenders as f64);
+                Ok(judged.with_value(node, offenders))
+            }
         }
     }
 
@@ -221,6 +225,11 @@ impl Judge<'_> {
                 // One missing span may be all that a request lacks, so a failure must be certain too.
                 let doubted = if matches!(name_of(call), "before" | "requires") { judged.answer } else { pass };
                 let judged = unless_uncertain((judged, is_certain), doubted, (call, leaf), facts.doubt_about_jobs());
+                let is_unbroken = name_of(call) == "unbroken" && claim.only_lacks_spans();
+                if let Some(death) = self.results.death.filter(|_| is_unbroken) {
+                    let detail = format!("{}; but a server that dies loses spans: {death}", judged.detail);
+                    return Ok(Evaluation { answer: Answer::Unknown, detail, ..judged });
+                }
                 let is_absent = matches!(name_of(call), "service" | "operation") && judged.answer == Answer::Violated;
                 Ok(self.unless_partial(judged, is_absent, pass))
             }
@@ -294,6 +303,10 @@ fn threshold(
         true => Evaluation::new(Answer::Holds, detail, Vec::new()),
         false => Evaluation::new(Answer::Violated, detail, exemplars),
     };
+    let higher_passes = operator.holds(f64::MAX, number) == (pass == Answer::Holds);
+    let is_too_low = value < number || value <= number && higher_passes;
+    let judged =
+        judged.with_value(call, if is_too_low { FailingValue::TooLow(value) } else { FailingValue::TooHigh(value) });
     let is_certain = |(low, high): (f64, f64)| match operator {
         Operator::Equal | Operator::NotEqual => low == high || number < low || number > high,
         _ => operator.holds(low, number) == operator.holds(high, number),
@@ -336,9 +349,10 @@ fn together(parts: Vec<Evaluation>, order: &[Answer]) -> Evaluation {
     let telling: Vec<Evaluation> = parts.into_iter().filter(|part| part.answer == answer).collect();
     let detail = telling.iter().map(|part| part.detail.as_str()).collect::<Vec<_>>().join("; ");
     let timeline = telling.iter().flat_map(|part| part.timeline.clone()).collect();
+    let values = telling.iter().flat_map(|part| part.values.clone()).collect();
     let mut exemplars: Vec<SpanRef> = telling.into_iter().flat_map(|part| part.exemplars).collect();
     exemplars.truncate(EXEMPLARS);
-    Evaluation { timeline, ..Evaluation::new(answer, detail, exemplars) }
+    Evaluation { timeline, values, ..Evaluation::new(answer, detail, exemplars) }
 }
 
 /// Pairs of expectations that contradict each other because no value satisfies both limits, with a message. A pair of

@@ -39,6 +39,8 @@ pub struct Results<'a> {
     /// `None` if there is no check.
     pub violations: Option<u64>,
     pub completeness: crate::outcome::Completeness,
+    /// What shows that a server has died, and so has lost the spans that it had not exported.
+    pub death: Option<&'a str>,
     /// What a report shows for a private value.
     pub stand_in: &'a dyn Fn(&str) -> String,
     /// Whether the values of an attribute are private.

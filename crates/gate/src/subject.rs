@@ -4,7 +4,7 @@ use crate::calls::Family;
 use crate::causal::CausalGraph;
 use crate::conditions::syntax::{Node, NodeKind, SyntaxError};
 use crate::conditions::{Condition, Name, Names, condition};
-use crate::outcome::{Answer, SpanRef};
+use crate::outcome::{Answer, FailingValue, FailingValues, SpanRef};
 use crate::store::{SpanStore, StoredSpan};
 use crate::times::RecordedTimes;
 use causet_traces::calls::RequestForest;
@@ -61,13 +61,31 @@ pub struct Evaluation {
     pub exemplars: Vec<SpanRef>,
     /// The spans of a key that violates a rule by key, as rows.
     pub timeline: Vec<String>,
+    /// The number of cases that break a claim.
+    pub offenders: usize,
     /// What the verdict rests on.
     pub condition: Option<String>,
+    /// How badly it fails, if it does.
+    pub values: FailingValues,
 }
 
 impl Evaluation {
     pub(super) fn new(answer: Answer, detail: String, exemplars: Vec<SpanRef>) -> Self {
-        Self { answer, detail, exemplars, timeline: Vec::new(), condition: None }
+        Self {
+            answer,
+            detail,
+            exemplars,
+            timeline: Vec::new(),
+            offenders: 0,
+            condition: None,
+            values: FailingValues::new(),
+        }
+    }
+
+    /// Baselines store the name of the value. A name may recur in an expression, so a later part also has its offset.
+    pub(super) fn with_value(self, call: &Node, value: FailingValue) -> Self {
+        let part = if call.at == 0 { name_of(call).to_owned() } else { format!("{} at {}", name_of(call), call.at) };
+        Self { values: FailingValues::from([(part, value)]), ..self }
     }
 }
 

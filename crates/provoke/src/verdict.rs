@@ -64,7 +64,7 @@ pub fn add_pairs(report: &mut Report, mut pairs: Vec<TriedPair>, fail_on: Severi
 
     let undecided: Vec<&str> =
         routes.iter().filter(|(_, outcome)| !is_decided(**outcome)).map(|(route, _)| *route).collect();
-    if coverage.is_sufficient() && !undecided.is_empty() {
+    if !undecided.is_empty() {
         let message = format!("these routes are undecided: {}", undecided.join(", "));
         gate.warnings.push(Warning { place: PLACE.to_owned(), message });
     }
@@ -142,15 +142,14 @@ fn outcomes_of_routes(pairs: &[TriedPair]) -> BTreeMap<&str, PairOutcome> {
     outcomes
 }
 
-/// A pass needs more than half of the routes.
+/// An undecided route may have a race, so a pass needs all of them.
 fn coverage(routes: &BTreeMap<&str, PairOutcome>, pairs: &[TriedPair]) -> Coverage {
     let decided = routes.values().filter(|outcome| is_decided(**outcome)).count();
-    let effect = if decided * 2 > routes.len() { OmissionEffect::Named } else { OmissionEffect::Unknown };
 
     let mut coverage = Coverage::given(Judge::Routes, routes.len() as u64).decided(decided as u64);
     for outcome in PairOutcome::ALL.into_iter().filter(|outcome| !is_decided(*outcome)) {
         let count = routes.values().filter(|own| **own == outcome).count();
-        coverage.omit(count as u64, &outcome.id().replace('-', " "), effect);
+        coverage.omit(count as u64, &outcome.id().replace('-', " "), OmissionEffect::Unknown);
     }
 
     let of_decided = pairs.iter().filter(|tried| tried.routes.iter().all(|route| is_decided(routes[route.as_str()])));

@@ -23,6 +23,9 @@ use causet_report::outcome::{Report, Severity};
 pub(in crate::cli) struct Arguments {
     #[command(flatten)]
     pub(super) inputs: args::Inputs,
+    /// Accept that parts of the input are unreadable, instead of exiting with 3
+    #[arg(long, conflicts_with = "strict")]
+    lenient: bool,
     /// Reference traces of the same system in normal operation, to compare with; repeatable
     #[arg(long, value_name = "INPUT")]
     pub(super) reference: Vec<String>,
@@ -91,6 +94,7 @@ pub(in crate::cli) fn run(args: &Arguments, global: &Global) -> Result<u8, Strin
             let rows = report.analysis.trace.iter().flat_map(|trace| &trace.rows);
             report.span_attributes = rows.filter_map(|row| attributes.remove_entry(&row.span.span_id)).collect();
         }
+        report.weigh_unreadable_input(args.lenient);
         report.next = next(args, &report);
         rows::limit_merged(&mut report, args.reporting.limit);
         Ok(report)

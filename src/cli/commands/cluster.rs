@@ -132,7 +132,8 @@ pub(in crate::cli) fn work() -> Result<u8, String> {
 }
 
 fn run_task(verb: Verb, header: &Header, task: &Task<'_>) -> Result<Output, String> {
-    let configuration = Configuration { config: header.config.clone(), no_config: header.config.is_none() };
+    let configuration =
+        Configuration { config: header.config.clone(), no_config: header.config.is_none(), ..Configuration::default() };
     let enter = |paths: &[String]| match std::env::set_current_dir(&header.folder) {
         Err(error) if paths.iter().any(|path| Path::new(path).is_relative()) => Err(format!(
             "{}: {error}; name the inputs by absolute paths that each executor sees",

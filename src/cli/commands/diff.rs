@@ -32,6 +32,9 @@ Examples:
 pub(in crate::cli) struct Arguments {
     #[command(flatten)]
     inputs: args::Inputs,
+    /// Accept that parts of the input are unreadable, instead of exiting with 3
+    #[arg(long, conflicts_with_all = ["strict", "by_test"])]
+    lenient: bool,
     /// Exit with 1 on a regression of at least this severity: low, medium, high, critical
     #[arg(long, value_name = "SEVERITY", value_parser = severity)]
     fail_on: Option<Severity>,
@@ -104,6 +107,8 @@ pub(in crate::cli) fn run(args: &Arguments, global: &Global) -> Result<u8, Strin
                 pipeline::by_test::Policy { fail_on: args.fail_on, accepts_unrecorded_sql: run.accept_unrecorded_sql };
             return pipeline::by_test::diff(&Inputs { paths: base, ..head.clone() }, &head, policy, context);
         }
-        pipeline::diff_paths(&base, &head, &options, &|report| known.replace(report), context)
+        let mut report = pipeline::diff_paths(&base, &head, &options, &|report| known.replace(report), context)?;
+        report.weigh_unreadable_input(args.lenient);
+        Ok(report)
     })
 }

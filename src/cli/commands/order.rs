@@ -26,6 +26,9 @@ Examples:
 pub(in crate::cli) struct Arguments {
     #[command(flatten)]
     inputs: args::Inputs,
+    /// Accept that parts of the input are unreadable, instead of exiting with 3
+    #[arg(long, conflicts_with = "strict")]
+    lenient: bool,
     /// The first span to compare
     #[arg(long, value_name = "SPAN", requires = "to")]
     from: Option<SpanName>,
@@ -54,6 +57,7 @@ pub(in crate::cli) fn run(args: &Arguments, global: &Global) -> Result<u8, Strin
         let data = pipeline::read(&args.inputs.inputs(KeyMode::Auto)?, context);
         known.keep(data.report("order"));
         let mut report = pipeline::order(&data, &question, context)?;
+        report.weigh_unreadable_input(args.lenient);
         rows::limit(&mut report, args.reporting.limit, &data.spans);
         Ok(report)
     })

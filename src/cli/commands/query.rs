@@ -30,6 +30,9 @@ Examples:
 pub(in crate::cli) struct Arguments {
     #[command(flatten)]
     inputs: args::Inputs,
+    /// Accept that parts of the input are unreadable, instead of exiting with 3
+    #[arg(long, conflicts_with = "strict")]
+    lenient: bool,
     /// List the traces that have a matching span, instead of aggregating
     #[arg(long)]
     traces: bool,
@@ -117,6 +120,7 @@ pub(in crate::cli) fn run(args: &Arguments, global: &Global) -> Result<u8, Strin
             let command = format!("causet analyze {read} --trace-id {} -v", first.trace_id);
             report.next.push(command);
         }
+        report.weigh_unreadable_input(args.lenient);
         report.traces.take_if(|_| !lists_traces);
         Ok(report)
     })

@@ -110,7 +110,8 @@ fn a_run_fails_if_only_a_long_silence_excuses_its_lost_write() {
     // With the first delay the live check judges the read, and with the second the final check.
     for delay in ["100ms", "1h"] {
         for (spans, expected) in [(&for_a_minute, 3), (&for_ten_seconds, 0)] {
-            let options = format!("--max-delay {delay} --model kv --config {cases}/redis-rules.toml");
+            let options =
+                format!("--max-delay {delay} --model kv --inconclusive pass --config {cases}/redis-rules.toml");
             let requests = [spans, &healthy].map(|request| request.clone().into_bytes());
             let Ending { code, printed } = timed(&options, || None, "content-type: application/json\r\n", &requests);
 
@@ -132,4 +133,44 @@ fn the_last_spans_of_a_killed_server_are_a_loss_in_the_live_check_too() {
         collector.process.wait().unwrap();
         assert!(notes.lines().last().is_some_and(|line| line.starts_with(expected)), "{run}: {notes}");
     }
+}
+
+#[test]
+fn the_exit_code_is_that_of_the_last_line_unless_a_flag_accepts_it() {
+    let requests = |run| runs().into_iter().find(|(name, _)| *name == run).unwrap().1;
+    for (model, requests, code, flag) in [
+        ("register", Vec::new(), 4, "--allow-empty"),
+        ("fifo-queue", requests("fifo-queue filled-before"), 3, "--inconclusive pass"),
+        ("register", requests("register stale"), 1, "--exit-zero"),
+    ] {
+        for (flag, code) in [("", code), (flag, 0)] {
+            let ending = timed(&format!("--max-delay 1h --model {model} {flag}"), || None, PROTOBUF, &requests);
+            assert_eq!(ending.code, code, "{flag}: {}", ending.printed);
+        }
+    }
+}
+
+#[test]
+fn the_baseline_and_the_suppressions_of_the_gate_apply() {
+    let (_, stale) = runs().into_iter().find(|(name, _)| *name == "register stale").unwrap();
+    let configuration = "[traces]\ninputs = ['spans.pb']\n[[check]]\nmodel = 'register'\n";
+    let desk = Desk::with(&[("causet.toml", configuration)]);
+    desk.write("spans.pb", &stale[0]);
+
+    // With the first delay the live check finds the violation, and with the second the final check.
+    let expect = |code| {
+        for delay in ["100ms", "1h"] {
+            let options = format!("--max-delay {delay} --model register --config {}", desk.path("causet.toml"));
+            let ending = timed(&options, || Some(Desk::vacant("store")), PROTOBUF, &stale);
+            assert_eq!(ending.code, code, "{delay}: {}", ending.printed);
+        }
+    };
+    expect(1);
+
+    desk.write("causet.toml", format!("{configuration}[[suppress]]\nrule = 'linearizable'\nreason = 'known'\n"));
+    expect(0);
+
+    desk.write("causet.toml", configuration);
+    desk.run("baseline write").exits(0);
+    expect(0);
 }

@@ -5,9 +5,10 @@ use super::calls::{CallKind, Calls, Group};
 use super::covered::CoveredCalls;
 use super::difference::{Difference, durations, errors, latency};
 use super::number::Number;
+use super::replaced_ids::ReplacedIds;
 use super::siblings::spread_errors;
 use crate::change::{self, CHANCE};
-use crate::outcome::{Aspect, CallChange, ChangeKind, Changes, Coverage, Severity};
+use crate::outcome::{Aspect, CallChange, ChangeKind, Changes, Coverage, Doubt, Severity};
 use crate::statistics::grouped;
 use causet_checkers::order::Sort;
 use std::cmp::Reverse;
@@ -44,14 +45,26 @@ pub fn covered_changes(
         }
         calls.push(change);
     }
-    for (_, namesakes) in grouped(kinds.into_iter().map(|call| ((&call.caller, &call.callee), call))) {
+
+    let by_name = grouped(kinds.into_iter().map(|call| ((&call.caller, &call.callee), call)));
+    let number_of = |namesakes: &[&CallKind]| {
         let requests = Number::of_requests(namesakes[0], base, head);
-        let together = requests + namesakes.iter().map(|call| Number::in_traces(call, base, head)).sum();
+        requests + namesakes.iter().map(|call| Number::in_traces(call, base, head)).sum()
+    };
+    let mut replaced_ids = ReplacedIds::default();
+    by_name.iter().for_each(|(_, namesakes)| replaced_ids.add(namesakes, number_of(namesakes), [base, head]));
+
+    let mut moved = None;
+    for (_, namesakes) in by_name {
+        let requests = Number::of_requests(namesakes[0], base, head);
+        let together = number_of(&namesakes);
         let is_explained = added_ids.explains(namesakes[0], together, chance);
         calls.extend(namesakes.iter().map(|call| {
             let number = requests + Number::in_traces(call, base, head);
             // A statement that replaces another one is no change in the number of calls.
-            let more = number.difference(chance).filter(|_| together.confirms(number, chance) && !is_explained);
+            let mut more = number.difference(chance).filter(|_| together.confirms(number, chance) && !is_explained);
+            let would_fail = |more: &mut Difference| fail_on.is_some() && more.severity >= fail_on;
+            let doubtful = more.take_if(|more| would_fail(more) && replaced_ids.may_explain(call, together, chance));
             let in_context = InContext { number: more, errors: spread.remove(call) };
 
             let mut change = change(call, number, in_context, base, head, chance);
@@ -60,6 +73,7 @@ pub fn covered_changes(
             }
             if counts(&change) {
                 covered.add(call, &change, chance);
+                moved = moved.or(doubtful.map(|_| *call));
             }
             change
         }));
@@ -70,10 +84,17 @@ pub fn covered_changes(
     });
     let significant = calls.iter().filter(|call| !call.changed.is_empty()).count() as u64;
 
-    let coverage = covered.finish(|before, after| {
+    let mut coverage = covered.finish(|before, after| {
         let differences = [errors(before, after, chance), latency(before, after, chance)];
         fail_on.is_some() && differences.iter().flatten().any(|difference| difference.severity >= fail_on)
     });
+    if let Some(CallKind { callee, .. }) = moved {
+        let reason = format!(
+            "calls of {} `{}` have moved to similar names, unless these are one route",
+            callee.service, callee.name
+        );
+        coverage.ask(Doubt::PossibleIds, 0, &reason);
+    }
     (Changes { base: base.traces, head: head.traces, significant, calls, ..Changes::default() }, coverage)
 }
 

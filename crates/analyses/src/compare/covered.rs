@@ -9,7 +9,7 @@ use super::siblings::{Member, PossibleRoutes};
 use super::structure::MIN_VISITS_OF_TEST;
 use crate::change::least_p_value;
 use causet_checkers::order::Sort;
-use causet_report::outcome::{CallChange, Coverage, Judge, OmissionEffect};
+use causet_report::outcome::{CallChange, Coverage, Doubt, Judge, OmissionEffect};
 use causet_traces::calls::Operation;
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -106,9 +106,8 @@ impl<'a> CoveredCalls<'a> {
 
         let worse = self.possible_routes.worse(|base, head| can_show_change(base, head) && would_fail(base, head));
         for Operation { service, name, .. } in worse {
-            let advice = "their names may differ only in ids; record `http.route`, or list `routes` under [spans] in causet.toml";
             let reason = format!("{service} `{name}` and similar operations became worse, if they are one route");
-            coverage.doubt(reason, advice.to_owned());
+            coverage.ask(Doubt::PossibleIds, 0, &reason);
         }
         coverage
     }

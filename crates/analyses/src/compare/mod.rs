@@ -12,6 +12,7 @@ mod covered;
 mod difference;
 mod number;
 pub mod pace;
+mod replaced_ids;
 mod siblings;
 pub mod structure;
 mod totals;

@@ -9,7 +9,7 @@ use crate::outcome::{Aspect, Severity};
 use crate::statistics::two_sided;
 use std::collections::BTreeSet;
 use std::iter::Sum;
-use std::ops::Add;
+use std::ops::{Add, Sub};
 
 /// How many calls the head has, and how many the base suggests. The numbers of several kinds of calls add up.
 #[derive(Clone, Copy, Default)]
@@ -87,6 +87,19 @@ impl Add for Number {
             expected: self.expected + other.expected,
             observed: self.observed + other.observed,
             variance: self.variance + other.variance,
+        }
+    }
+}
+
+impl Sub for Number {
+    type Output = Self;
+
+    /// Takes a part out of a sum.
+    fn sub(self, part: Self) -> Self {
+        Self {
+            expected: (self.expected - part.expected).max(0.0),
+            observed: (self.observed - part.observed).max(0.0),
+            variance: (self.variance - part.variance).max(0.0),
         }
     }
 }

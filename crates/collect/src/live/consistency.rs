@@ -17,6 +17,7 @@ use causet_checkers::{Promised, PromisedHistory, models};
 use causet_formats::json_value;
 use causet_pipeline::CheckOptions;
 use causet_pipeline::journal::wall_time;
+use causet_pipeline::plan::Plan;
 use causet_report::outcome::{InputError, Report};
 use causet_traces::extract::{Activity, CommandNumbers, Extraction, Rule, Scope, Sequences, Stream, extraction};
 use causet_traces::store::SpanStore;
@@ -48,6 +49,7 @@ pub(super) struct Consistency {
     /// Whether all operations on a key come to this instance.
     pub(super) sees_whole_keys: bool,
     pub(super) shows_values: bool,
+    pub(super) gate: Option<Arc<Plan>>,
     /// The processes that were heard from soon after the start.
     early_activity: BTreeMap<String, Activity>,
     sequences: Sequences,
@@ -119,6 +121,7 @@ impl Consistency {
             journal: Arc::default(),
             sees_whole_keys: true,
             shows_values: false,
+            gate: None,
             early_activity: BTreeMap::new(),
             sequences: Sequences::default(),
             numbers: CommandNumbers::new(models::Options(&options.model_options)),
@@ -332,7 +335,7 @@ impl Consistency {
             is_new.then(|| Report { errors: vec![error], ..Report::new("collect") })
         };
         let reports: Vec<Report> = self.notices.drain(..).chain(events).filter_map(report).collect();
-        reports.iter().for_each(|report| self.summary.add(report));
+        reports.iter().for_each(|report| self.summary.add(report, self.gate.as_deref()));
         reports
     }
 
@@ -421,12 +424,10 @@ impl Consistency {
             Ok(FinalVerdict::Holds) => summary.settle_whole_run(),
             Ok(FinalVerdict::Violated(report)) if !may_be_cut_off || summary.has_no_verdict() => {
                 summary.settle_whole_run();
-                summary.add(&report);
+                summary.add(&report, self.gate.as_deref());
                 summary.assumes_all_spans = may_be_cut_off;
                 publish(&report);
             }
-            // Only weak levels were left, which are counted as unchecked already.
-            Ok(FinalVerdict::Violated(_)) | Err(_) if !has_left => {}
             Ok(FinalVerdict::Violated(_)) => summary.undecided = Some(Undecided::CutOff),
             Err(reason) => summary.undecided = Some(reason),
         }

@@ -207,6 +207,7 @@ fn start_check(
     let mut operations = Consistency::new(check, delay, counters, Instant::now());
     operations.shows_values = context.privacy().shows_values();
     operations.journal = Arc::clone(&past.journal);
+    operations.gate.clone_from(&options.gate);
     if let Some(cluster) = &options.cluster {
         operations.sees_whole_keys = cluster.keeps_keys_together();
         operations.omit_final_check(Undecided::SeveralInstances);

@@ -56,7 +56,9 @@ impl Reporter for Reports {
 
     fn report(&self, key: &Value, model: &'static str, history: &History, verdict: &Verdict) -> Report {
         let (input, property) = (&path(key), "linearizable");
-        let about = Circumstances { input, property, model, partitions: 1, ..Circumstances::default() };
+        let (known_as, options) = (self.0.known_as.as_deref().unwrap_or_default(), &self.0.model_options[..]);
+        let about =
+            Circumstances { input, known_as, property, model, options, partitions: 1, ..Circumstances::default() };
         with_spans(
             Report { results: vec![CheckResult::new(history, verdict, &about)], ..Report::new("check") },
             history,

@@ -3,13 +3,17 @@
 use super::final_check::Undecided;
 use crate::counters::is_violation;
 use causet_checkers::online::MonitorCounts;
+use causet_pipeline::plan::Plan;
 use causet_report::outcome::{Coverage, Judge, OmissionEffect, Report};
 use causet_report::units::counted;
+use std::collections::BTreeMap;
 
 #[derive(Default)]
 pub struct CheckSummary {
-    /// The violations that no late span has explained.
+    /// The violations that no late span has explained, and that the gate does not accept.
     pub violations: u64,
+    /// The number of those that it accepts, by the name of their object.
+    pub(super) accepted: BTreeMap<String, u64>,
     pub(super) counts: MonitorCounts,
     /// The operations on keys and registers that had not settled at the end.
     pub(super) unsettled: u64,
@@ -45,11 +49,17 @@ pub struct CheckSummary {
 
 impl CheckSummary {
     /// Counts a violation or a correction.
-    pub(super) fn add(&mut self, report: &Report) {
-        match is_violation(report) {
-            Some(true) => self.violations += 1,
-            Some(false) => self.violations = self.violations.saturating_sub(1),
-            None => {}
+    pub(super) fn add(&mut self, report: &Report, gate: Option<&Plan>) {
+        let Some(object) = report.results.first().map(|result| &result.input) else { return };
+        if is_violation(report) == Some(false) {
+            match self.accepted.get_mut(object).filter(|count| **count > 0) {
+                Some(count) => *count -= 1,
+                None => self.violations = self.violations.saturating_sub(1),
+            }
+        } else if gate.is_some_and(|gate| gate.accepts(report)) {
+            *self.accepted.entry(object.clone()).or_default() += 1;
+        } else {
+            self.violations += 1;
         }
     }
 
@@ -90,7 +100,7 @@ impl CheckSummary {
     }
 
     /// Whether there were operations, but none of them was checked.
-    pub fn has_no_verdict(&self) -> bool {
+    pub(super) fn has_no_verdict(&self) -> bool {
         self.counts.checked == 0 && self.left() + self.unsettled + self.missing + self.weak > 0
     }
 
@@ -128,6 +138,7 @@ impl CheckSummary {
         coverage.name(counts.first_reads, "read", "only resolved an unknown start");
         coverage.name(self.malformed, "span", "that could not be checked");
         coverage.stress(|coverage| {
+            coverage.name(self.accepted.values().sum(), "violation", "known or suppressed");
             coverage.name(self.missing, "command", "missing");
             coverage.name(self.unfinished, "client", "recorded no end");
         });
@@ -163,8 +174,11 @@ impl CheckSummary {
             coverage.stress(|coverage| coverage.note("the traces are sampled", OmissionEffect::Named));
         }
         if let Some(reason) = &self.undecided {
-            let is_suspect = matches!(reason, Undecided::CutOff | Undecided::Suspected(_) | Undecided::Unknown(_));
-            let effect = if is_suspect { OmissionEffect::Unknown } else { OmissionEffect::Named };
+            // Any watch has a start and an end, but other operations must be decided.
+            let lacks_only_ends = matches!(reason, Undecided::TooManySpans | Undecided::SeveralInstances)
+                && counts.unchecked == 0
+                && self.weak <= self.never_checked;
+            let effect = if lacks_only_ends { OmissionEffect::Named } else { OmissionEffect::Unknown };
             coverage.stress(|coverage| coverage.note(reason.to_string(), effect));
         }
         coverage

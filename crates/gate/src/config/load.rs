@@ -11,6 +11,9 @@ use toml::Spanned;
 /// The file's name.
 pub const FILE_NAME: &str = "causet.toml";
 
+/// Where shells name standard input and `<(…)`.
+const DESCRIPTOR_FOLDERS: [&str; 3] = ["/dev", "/dev/fd", "/proc/self/fd"];
+
 const DIALECT: TomlDialect =
     TomlDialect { repeatable: &["check", "expect", "suppress", "extract.rule", "rule"], normalize: words::normalize };
 
@@ -77,9 +80,10 @@ impl Loaded {
         reading.ignored_fields.clone_from(&self.ignored_fields);
     }
 
-    /// The folder that inputs are relative to; empty if it is the working folder.
+    /// The folder that inputs are relative to; empty if it is the working folder, as for a pipe.
     pub fn folder(&self) -> &Path {
-        self.path.parent().unwrap_or(Path::new(""))
+        let has_files = |folder: &&Path| !DESCRIPTOR_FOLDERS.iter().any(|known| *folder == Path::new(known));
+        self.path.parent().filter(has_files).unwrap_or(Path::new(""))
     }
 
     /// The start of a byte range of the file, as `line 3, column 9`.

@@ -2,8 +2,7 @@
 
 use serde::{Deserialize, Serialize};
 
-/// All keys are off unless the file sets them, so that older configurations keep their results.
-#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Deserialize, Serialize)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Deserialize, Serialize)]
 #[serde(deny_unknown_fields, default, rename_all = "kebab-case")]
 #[doc(hidden)]
 pub struct RunSection {
@@ -11,4 +10,11 @@ pub struct RunSection {
     pub intended_4xx: bool,
     pub fresh_histories: bool,
     pub accept_unrecorded_sql: bool,
+}
+
+impl Default for RunSection {
+    /// Older configurations keep their results, unless those rest on the histories of an earlier run.
+    fn default() -> Self {
+        Self { recorder: false, intended_4xx: false, fresh_histories: true, accept_unrecorded_sql: false }
+    }
 }

@@ -125,7 +125,12 @@ pub(crate) fn judged(
         rule.by.iter().zip(&example.key).map(|(name, value)| format!("{name} = {}", show(value))).collect();
     let first = if rule.by.is_empty() { format!("trace {}", example.key.concat()) } else { key.join(", ") };
     parts.push(format!("the first is {first}"));
-    Ok(Evaluation { timeline: timeline.draw(show), ..Evaluation::new(answer, parts.join("; "), timeline.spans()) })
+    let offenders = counts.range(Trouble::Lacking..).map(|(_, count)| count).sum();
+    Ok(Evaluation {
+        timeline: timeline.draw(show),
+        offenders,
+        ..Evaluation::new(answer, parts.join("; "), timeline.spans())
+    })
 }
 
 fn without_breach(rule: &KeyedRule<'_>, seen: &Sightings, recording: Recording<'_>) -> Evaluation {

@@ -224,7 +224,7 @@ impl CheckOptions {
             follows_promises: request.follows_workload,
             is_part: false,
             input: &input.path,
-            known_as: &known_as(&options.folder, &input.path),
+            known_as: &options.known_as.clone().unwrap_or_else(|| known_as(&options.folder, &input.path)),
             files: data.spans.inputs(),
             spans: None,
             selected: None,

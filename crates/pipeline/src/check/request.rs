@@ -43,6 +43,8 @@ pub struct CheckOptions {
     pub fail_on: FailOn,
     /// The name of the `[[check]]`; empty outside of a gate.
     pub name: String,
+    /// The name of all inputs in fingerprints, for spans that a gate will know by another name.
+    pub known_as: Option<String>,
     /// The folder to which inputs in fingerprints are relative.
     pub folder: PathBuf,
     /// Whether what a workload promises replaces `properties`: for the folder of a Jepsen or Maelstrom run, for
@@ -145,6 +147,7 @@ impl Default for CheckOptions {
             shrink: Shrink::Auto,
             fail_fast: false,
             lenient: false,
+            known_as: None,
             steps: None,
             bytes: None,
             order: OperationOrder::default(),

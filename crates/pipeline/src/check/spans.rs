@@ -40,7 +40,8 @@ impl CheckOptions {
         context: &Context,
     ) -> causet_report::outcome::Report {
         let mut report = Report::default();
-        let source = Source { input: name, known_as: name, losses, follows_promises, ..Source::default() };
+        let known_as = self.known_as.as_deref().unwrap_or(name);
+        let source = Source { input: name, known_as, losses, follows_promises, ..Source::default() };
         self.spans(spans, source, context, &mut report);
         report
     }

@@ -17,7 +17,7 @@ pub struct BaselineUpdate {
 }
 
 impl Plan {
-    /// Updates the baseline with a gate's report and writes the file: removes entries that no longer occur, and if
+    /// Updates the baseline with a gate's report and writes the file: removes entries that no longer occur, fills in missing values, and if
     /// `accept`, adds new problems.
     pub fn update_baseline(&self, report: &Report, accept: bool) -> io::Result<BaselineUpdate> {
         let baseline = self.baseline.clone().unwrap_or_default();
@@ -29,7 +29,11 @@ impl Plan {
         let difference = Difference::between(known, &now);
         let new = difference.worse().cloned().collect();
         let gone: Vec<Issue> = difference.gone.into_iter().filter(|issue| !issue.is_provoked()).cloned().collect();
-        let kept = known.iter().filter(|issue| !gone.contains(issue)).cloned().collect();
+        let completed = |entry: &Issue| {
+            let measured = now.iter().find(|issue| entry.lacks_values() && issue.fingerprint == entry.fingerprint);
+            Issue { values: measured.unwrap_or(entry).values.clone(), ..entry.clone() }
+        };
+        let kept = known.iter().filter(|issue| !gone.contains(issue)).map(completed).collect();
         let entries = if accept { now } else { kept };
         let update = BaselineUpdate { entries: entries.len(), new, gone };
         OutputFile::write(&self.baseline_path(), KnownIssues::new(entries).text().as_bytes())?;

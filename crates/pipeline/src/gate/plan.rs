@@ -14,7 +14,9 @@ use causet_gate::config::{Check, Config, KeyOption, Loaded, ShrinkOption};
 use causet_gate::rules;
 use causet_gate::suppress::{self, Suppression};
 use causet_gate::{self as gate, Expression};
-use causet_report::outcome::{InputError, Issue, PairOutcome, RaceKind, Report, Severity};
+use causet_report::outcome::{
+    Answer, Gate, InputError, Issue, PairOutcome, RaceKind, Report, Severity, Weight, path_from,
+};
 use causet_report::registry::no_such;
 use causet_traces::extract::Rule;
 use std::path::{Path, PathBuf};
@@ -43,6 +45,12 @@ pub struct Plan {
     pub command: CommandHistories,
     /// Whether the report becomes the baseline.
     pub writes_baseline: bool,
+}
+
+impl std::fmt::Debug for Plan {
+    fn fmt(&self, to: &mut std::fmt::Formatter<'_>) -> std::fmt::Result {
+        to.debug_struct("Plan").field("path", &self.loaded.path).finish_non_exhaustive()
+    }
 }
 
 /// A parsed expectation.
@@ -133,10 +141,26 @@ impl Plan {
         self.baseline.as_ref().map(|known| known.excuse(report)).unwrap_or_default()
     }
 
+    /// Whether the suppressions and the baseline accept all violations in a report.
+    pub fn accepts(&self, report: &Report) -> bool {
+        let mut report = Report { gate: Some(Gate::default()), ..report.clone() };
+        self.excuse(&mut report, &Context::default());
+
+        let mut violations = report.problems().filter(|problem| problem.answer == Answer::Violated);
+        violations.all(|problem| matches!(problem.weight, Weight::Excused(_)))
+    }
+
+    /// The name of the inputs of `[traces]` in fingerprints.
+    pub fn traces_are_known_as(&self) -> String {
+        let folder = absolute(self.loaded.folder());
+        let named = |input: &Spanned<String>| path_from(&folder, &folder.join(input.as_ref()));
+        Vec::from_iter(self.loaded.config.traces.inputs.iter().map(named)).join(", ")
+    }
+
     /// Replaces the inputs of `[traces]` by the traces of a run. As an input of the gate, they would also replace the histories,
     /// and fingerprints would depend on the names of their files.
     pub fn use_traces(&mut self, store: &str) {
-        let store = causet_report::outcome::path_from(&absolute(self.loaded.folder()), &absolute(Path::new(store)));
+        let store = path_from(&absolute(self.loaded.folder()), &absolute(Path::new(store)));
         self.loaded.config.traces.inputs = vec![Spanned::new(0..0, store)];
     }
 

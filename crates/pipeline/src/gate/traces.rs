@@ -21,7 +21,8 @@ use causet_gate::{self as gate, RecordedTimes, Results, TimeEvidence, baseline};
 use causet_races::RecordedRequests;
 use causet_report::outcome::detail_with_timeline;
 use causet_report::outcome::{
-    Answer, Certainty, Expectation, ExpectationKind, Finding, InputAccount, Report, fingerprint, path_from,
+    Answer, Certainty, Coverage, Doubt, Expectation, ExpectationKind, Finding, InputAccount, Judge, Report, Severity,
+    fingerprint,
 };
 use causet_traces::calls::Family;
 use causet_traces::calls::undecided::is_outcome_key;
@@ -64,6 +65,7 @@ impl Run<'_> {
         let is_of_run = data.inputs.iter().all(|input| kept::is_of_run(&input.path));
         let race_options = RaceOptions::configured(&self.plan.loaded);
         let mut recording = RecordedRequests::default();
+        let fails_on_races = plan.fail_on.is_some_and(|limit| limit <= Severity::High);
         let mut may_have_races = false;
         let is_whole = self.each_group(data, |run, read| {
             let repaired = read.repaired();
@@ -107,9 +109,11 @@ impl Run<'_> {
             }
 
             // A search that nobody has asked for must not take the memory that the gate is short of.
-            if race_options.is_some() || !is_divided && causet_races::can_show_races(&repaired.store) {
+            if race_options.is_some()
+                || (fails_on_races || !is_divided) && causet_races::can_show_races(&repaired.store)
+            {
                 recording.merge(race_options.clone().unwrap_or_default().record(&repaired.store, family, context));
-            } else if is_divided && !may_have_races {
+            } else if is_divided && !fails_on_races && !may_have_races {
                 may_have_races = causet_races::has_overlapping_writes(store);
             }
 
@@ -144,7 +148,7 @@ impl Run<'_> {
             let message = "requests that write overlap, and the traces exceed the memory; `causet races` examines them";
             self.warn("races".to_owned(), message.to_owned());
         } else {
-            self.warn_of_races(recording);
+            self.observed_races(recording, fails_on_races);
         }
         if context.stopped().is_some() {
             return;
@@ -157,6 +161,7 @@ impl Run<'_> {
         self.excuse(false);
         self.expectations(&survey, &observations, &data.spans, worst.as_deref());
         self.excuse(true);
+        self.doubt_entries_without_values();
         if let Some(structure) = &structure {
             self.compare_structure(structure, omitted_spans);
             unseen.name_in(&mut self.report);
@@ -222,24 +227,24 @@ impl Run<'_> {
     /// The name of the traces in fingerprints: the configured inputs, or else the files. It does not depend on the
     /// number of files.
     fn traces_are_known_as(&self) -> String {
+        if self.inputs.paths.is_empty() {
+            return self.plan.traces_are_known_as();
+        }
         let folder = absolute(self.plan.loaded.folder());
-        let named: Vec<String> = if self.inputs.paths.is_empty() {
-            let configured = self.plan.loaded.config.traces.inputs.iter();
-            configured.map(|input| path_from(&folder, &folder.join(input.as_ref()))).collect()
-        } else {
-            let files = self.report.inputs.iter().filter(|input| input.spans > 0);
-            files.map(|input| known_as(&folder, &input.path)).collect()
-        };
-        named.join(", ")
+        let files = self.report.inputs.iter().filter(|input| input.spans > 0);
+        Vec::from_iter(files.map(|input| known_as(&folder, &input.path))).join(", ")
     }
 
-    /// Without `[races]`, an observed race is shown, and does not fail the gate.
-    fn warn_of_races(&mut self, recording: RecordedRequests) {
+    /// Without `[races]`, an observed race counts like a finding of severity high.
+    fn observed_races(&mut self, recording: RecordedRequests, counts: bool) {
         if recording.is_empty() {
             return;
         }
         let mut found = Report::new("races");
         RaceOptions::default().search(recording, self.context, &mut found);
+        if counts {
+            return self.report.add_observed_races(found.races.unwrap_or_default());
+        }
         self.plan.excuse(&mut found, self.context);
 
         let observed = found.races.iter().flatten().filter(|race| race.certainty == Certainty::Observed);
@@ -317,6 +322,19 @@ impl Run<'_> {
         }
     }
 
+    /// An entry of an earlier release would accept any value.
+    fn doubt_entries_without_values(&mut self) {
+        let Some(baseline) = self.plan.baseline.as_ref().filter(|_| !self.plan.writes_baseline) else { return };
+        let mut coverage = Coverage::given(Judge::Inputs, 0);
+        for entry in baseline.without_values(&self.report) {
+            coverage.ask(Doubt::UnmeasuredEntry, 0, &format!("the baseline has no value for `{}`", entry.rule));
+        }
+        if !coverage.is_sufficient() {
+            let path = self.plan.baseline_path().display().to_string();
+            self.report.gate.get_or_insert_default().cover(&path, coverage);
+        }
+    }
+
     /// Of the store, only the keys of the attributes are used.
     fn expectations(
         &mut self,
@@ -347,6 +365,8 @@ impl Run<'_> {
         for message in self.plan.expectations.iter().flat_map(|planned| planned.that.other_names(store)) {
             self.warn("traces".to_owned(), message);
         }
+        let death = self.report.analysis.findings.iter().find(|finding| finding.is_downtime());
+        let death = death.map(|finding| finding.title.clone());
         let all = self.plan.expectations.iter().zip(&self.plan.loaded.config.expectations).zip(&observations.evidence);
         for ((planned, expect), evidence) in all {
             let with = |findings: &[Finding]| {
@@ -356,6 +376,7 @@ impl Run<'_> {
                         findings,
                         violations,
                         completeness: self.report.completeness(),
+                        death: death.as_deref(),
                         stand_in: &|value| self.context.privacy().stand_in(value),
                         is_private: &|name| !self.context.privacy().is_public(name),
                     },
@@ -380,6 +401,7 @@ impl Run<'_> {
                         lines: vec![judged.detail],
                         timeline: judged.timeline,
                         condition: judged.condition,
+                        values: judged.values,
                         exemplars: judged.exemplars,
                         fingerprint: fingerprint(&["expect", expect.that.as_ref()]),
                     };

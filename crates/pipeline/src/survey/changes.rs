@@ -3,10 +3,10 @@
 use super::policy::{GENERAL_SLOWDOWN, Policy, Purpose};
 use crate::Filter;
 use causet_analyses::compare::pace::{GeneralSlowdown, Pace};
-use causet_analyses::compare::structure::Structure;
+use causet_analyses::compare::structure::{Structure, StructureChanges};
 use causet_analyses::compare::{Calls, covered_changes};
 use causet_analyses::root_cause;
-use causet_report::outcome::{Analysis, Changes, RemarkKind, Report, Severity, Tables, Unknown};
+use causet_report::outcome::{Analysis, Changes, Doubt, RemarkKind, Report, Severity, Tables, Unknown};
 use causet_traces::calls::Family;
 use causet_traces::store::SpanStore;
 use serde::{Deserialize, Serialize};
@@ -81,7 +81,17 @@ pub(super) fn conclude_diff(base: &Profile, head: &Profile, filter: &Filter, rep
     let shown = changes.calls.iter().filter_map(|call| call.severity).max();
     let causes =
         root_cause::take_findings(&mut report.analysis).into_iter().filter(|cause| Some(cause.severity) > shown);
-    report.analysis.findings.splice(..0, base.structure.changes(&head.structure).into_iter().chain(causes));
+    let StructureChanges { mut certain, doubtful } = base.structure.changes_by_certainty(&head.structure);
+    let (failing, harmless): (Vec<_>, Vec<_>) =
+        doubtful.into_iter().partition(|change| report.fail_on.is_some_and(|limit| change.severity >= limit));
+    if let Some(change) = failing.iter().find(|change| filter.shows(change)) {
+        let advice = Doubt::PossibleIds.answer().unwrap_or_default();
+        let detail =
+            format!("`{}` {}, but the other side has a similar call; {advice}", change.span.operation, change.title);
+        report.cause.get_or_insert(Unknown::new("missing-data", detail));
+    }
+    certain.extend(harmless);
+    report.analysis.findings.splice(..0, certain.into_iter().chain(causes));
     report.analysis.findings.retain(|finding| filter.shows(finding));
     report.diff = Some(changes);
 

@@ -32,7 +32,7 @@ pub(super) fn disk_assumption(run: &LiveRun) -> Option<String> {
     )
 }
 
-/// Adds the races in the spans of the nodes. They count only in a cluster with roles, so that files without keep their verdicts.
+/// Adds the races in the spans of the nodes. In a cluster without roles, only the observed ones count.
 pub(super) fn add_races(trial: &TrialPlan, run: &LiveRun, context: &Context, report: &mut Report) {
     // The search orders statements by the clocks of the nodes.
     if trial.faults.contains(&Disruption::ClockJump) {
@@ -51,6 +51,7 @@ pub(super) fn add_races(trial: &TrialPlan, run: &LiveRun, context: &Context, rep
     if run.roles.is_empty() {
         let text = format!("the spans show {}; `causet races` lists them", counted(found.len() as u64, "race"));
         report.remark(&traces, RemarkKind::Warning, (!found.is_empty()).then_some(text));
+        report.add_observed_races(found);
     } else if coverage.statements > 0 {
         report.set_races(found, coverage);
         // Nobody has asked for this search, so statements that it can't read do not withhold the pass.

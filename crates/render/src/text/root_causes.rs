@@ -63,7 +63,7 @@ pub(crate) fn text(out: &mut String, report: &Report, look: &Look) {
             put!(out, "{ODD}nothing could be compared{ODD:#}: no operation has enough completed calls on both sides");
         }
         None if analysis.has_inconclusive_comparison() => {
-            put!(out, "{ODD}no likely cause{ODD:#}, but operations with similar names became worse together");
+            put!(out, "{ODD}no likely cause{ODD:#}, but operations with similar names may have become worse");
         }
         None if report.analysis.findings.iter().any(|finding| finding.severity >= Severity::High) => {
             put!(out, "{ODD}no significant change{ODD:#} in latency, errors or calls, but there are severe findings");

@@ -50,18 +50,36 @@ impl Report {
             return;
         }
 
-        let lost = self.losses().next().map(|gap| format!("{}: {}", gap.place, gap.message));
-        let compared = self.diff.as_ref().or(self.analysis.changes.as_ref());
-        let few = compared.filter(|changes| changes.has_too_few_traces()).map(|Changes { base, head, .. }| {
-            let least = Changes::MIN_TRACES;
-            format!("too few traces to compare: {} and {}, but each side needs {least}", base.traces, head.traces)
-        });
-        self.cause = self.cause.take().or(lost.or(few).map(|detail| Unknown::new("missing-data", detail)));
+        self.cause = self.cause.take().or_else(|| self.first_loss()).or_else(|| self.too_few_traces());
 
         if self.completeness() == Completeness::Sampled {
             let text = "they are sampled, so a rare failure may not be among them";
             self.remark("traces", RemarkKind::Warning, [text.to_owned()]);
         }
+    }
+
+    /// Makes the report inconclusive if a part of its input is unreadable, unless the user accepts that. Its counts and
+    /// findings may be wrong then, and a script sees only the exit code.
+    pub fn weigh_unreadable_input(&mut self, is_lenient: bool) {
+        let loss = self.first_loss();
+        if !is_lenient {
+            self.cause = self.cause.take().or(loss);
+        } else if loss.is_some() && self.cause == loss {
+            self.cause = self.too_few_traces();
+        }
+    }
+
+    fn first_loss(&self) -> Option<Unknown> {
+        let gap = self.losses().next()?;
+        Some(Unknown::new("missing-data", format!("{}: {}", gap.place, gap.message)))
+    }
+
+    fn too_few_traces(&self) -> Option<Unknown> {
+        let Changes { base, head, .. } =
+            self.diff.as_ref().or(self.analysis.changes.as_ref()).filter(|changes| changes.has_too_few_traces())?;
+        let (base, head, least) = (base.traces, head.traces, Changes::MIN_TRACES);
+        let detail = format!("too few traces to compare: {base} and {head}, but each side needs {least}");
+        Some(Unknown::new("missing-data", detail))
     }
 
     /// Makes each input with an unreadable part a gap, for judges whose evidence may be a single span.

@@ -87,6 +87,11 @@ impl Finding {
     pub fn reaches(&self, limit: Severity) -> bool {
         self.severity >= limit && !self.is_informational
     }
+
+    /// Whether it says that a server has died.
+    pub fn is_downtime(&self) -> bool {
+        self.rule == Self::FAULTY_SERVER && self.fault.as_deref() == Some("down")
+    }
 }
 
 /// A number that supports a finding or a root cause.

@@ -69,6 +69,9 @@ pub struct Expectation {
     /// What the verdict rests on, such as "if `region` does not matter".
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub condition: Option<String>,
+    /// How badly it fails. Only a baseline stores that.
+    #[serde(skip)]
+    pub values: super::FailingValues,
     /// Example spans of a violation.
     pub exemplars: Vec<SpanRef>,
     /// Identifies the expectation across runs.

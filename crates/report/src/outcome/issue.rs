@@ -1,11 +1,11 @@
 //! The problems in a report as a flat list, which can be saved and compared with that of another report.
 
-use super::{Answer, ExpectationKind, PairOutcome, Problem, Report, Severity, Source};
+use super::{Answer, ExpectationKind, FailingValues, PairOutcome, Problem, Report, Severity, Source};
 use causet_checkers::order::Sort;
 use serde::{Deserialize, Serialize};
 use std::collections::BTreeMap;
 
-/// One problem in a report. Comparisons use only fingerprint and severity; the other fields describe it.
+/// One problem in a report. Comparisons use only fingerprint, severity and values; the other fields describe it.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Deserialize, Serialize)]
 #[serde(deny_unknown_fields)]
 pub struct Issue {
@@ -21,6 +21,9 @@ pub struct Issue {
     /// The severity of a finding.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub severity: Option<Severity>,
+    /// The values of an expectation. Entries of 0.1.8 and earlier have none.
+    #[serde(default, skip_serializing_if = "BTreeMap::is_empty")]
+    pub values: FailingValues,
     /// Identifies the problem across runs.
     pub fingerprint: String,
 }
@@ -46,8 +49,23 @@ impl Issue {
             check: problem.result().map(|result| result.check.clone()).unwrap_or_default(),
             place: problem.place(),
             severity: matches!(problem.source, Source::Finding(_)).then(|| problem.severity()),
+            values: problem.entry.map(|entry| entry.values.clone()).unwrap_or_default(),
             fingerprint: problem.fingerprint(),
         })
+    }
+
+    /// Whether it is an expectation whose entry does not say how badly it failed.
+    pub fn lacks_values(&self) -> bool {
+        self.kind == "expectation" && self.values.is_empty()
+    }
+
+    /// Whether another part of the expectation fails now, or a value is worse by more than half.
+    pub fn has_worse_values(&self, known: &Self) -> bool {
+        !known.lacks_values()
+            && self
+                .values
+                .iter()
+                .any(|(part, value)| known.values.get(part).is_none_or(|old| value.is_much_worse(*old)))
     }
 
     /// Whether it depends on timing, so that a run without it does not show that it is fixed.
@@ -76,7 +94,7 @@ pub struct Difference<'a> {
     pub new: Vec<&'a Issue>,
     /// Issues that only the first report has.
     pub gone: Vec<&'a Issue>,
-    /// Issues of both reports whose severity changed: before and after.
+    /// Issues of both reports whose severity changed, or whose values are worse: before and after.
     pub changed: Vec<(&'a Issue, &'a Issue)>,
 }
 
@@ -90,16 +108,21 @@ impl<'a> Difference<'a> {
         for issue in after {
             match known.get(&*issue.fingerprint) {
                 None => difference.new.push(issue),
-                Some(old) if old.severity != issue.severity => difference.changed.push((old, issue)),
+                Some(old) if old.severity != issue.severity || issue.has_worse_values(old) => {
+                    difference.changed.push((old, issue))
+                }
                 Some(_) => {}
             }
         }
         difference
     }
 
-    /// New issues, and those whose severity rose.
+    /// New issues, and those whose severity rose or whose values are worse.
     pub fn worse(&self) -> impl Iterator<Item = &'a Issue> + '_ {
-        let worse = self.changed.iter().filter(|(before, after)| after.severity > before.severity);
+        let worse = self
+            .changed
+            .iter()
+            .filter(|(before, after)| after.severity > before.severity || after.has_worse_values(before));
         self.new.iter().copied().chain(worse.map(|(_, after)| *after))
     }
 }
@@ -131,6 +154,7 @@ mod tests {
             check: String::new(),
             place: "cart".to_owned(),
             severity: Some(severity),
+            values: FailingValues::new(),
             fingerprint: fingerprint.to_owned(),
         }
     }

@@ -15,6 +15,7 @@ mod coverage;
 mod covered;
 mod doubt;
 mod exhibit;
+mod failing_value;
 mod fault;
 mod filtered;
 mod finding;
@@ -71,6 +72,7 @@ pub use coverage::{Coverage, Judge, Omission, OmissionEffect};
 pub use exhibit::{
     Exhibits, Pairs, ShownHistory, ShownKey, ShownMoment, ShownOperation, ShownSpan, ShownTrace, nearest_to_marks,
 };
+pub use failing_value::{FailingValue, FailingValues};
 pub use fault::{FaultDuring, FaultWindow};
 pub use filtered::{Extent, FilterFlag, Filtered};
 pub use finding::{Evidence, Finding, Severity};

@@ -3,7 +3,7 @@
 //! Each race that counts is also an [`Expectation`] of the gate, so that the baseline and suppressions treat it as one.
 
 use super::{
-    Answer, Coverage, Expectation, ExpectationKind, Judge, OmissionEffect, Race, RaceCoverage, Report,
+    Answer, Certainty, Coverage, Expectation, ExpectationKind, Judge, OmissionEffect, Race, RaceCoverage, Report,
     UnexaminedStatement, Warning, fingerprint,
 };
 use crate::units::{counted, show_count as count};
@@ -126,6 +126,15 @@ impl RaceCoverage {
 }
 
 impl Report {
+    /// Adds the proven races of a search that nobody has asked for. What it could not examine withholds no pass.
+    pub fn add_observed_races(&mut self, mut races: Vec<Race>) {
+        races.retain(|race| race.certainty == Certainty::Observed);
+        if !races.is_empty() {
+            self.gate.get_or_insert_default().expectations.extend(races.iter().filter_map(Race::expectation));
+            self.races = Some(races);
+        }
+    }
+
     /// Adds the result of a search for races, with its effect on the verdict.
     pub fn set_races(&mut self, races: Vec<Race>, examined: RaceCoverage) {
         const PLACE: &str = "races";

@@ -46,10 +46,16 @@ impl Privacy {
         let glance = take(&mut report.glance);
         let span_attributes = take(&mut report.span_attributes);
 
+        // These numbers are in no document.
+        let values = Vec::from_iter(report.expectations().iter().map(|expectation| expectation.values.clone()));
+
         if let Some(concealed) = report.with_edited_texts(&|document| self.conceal_value(document)) {
             *report = concealed;
         }
 
+        for (expectation, values) in report.gate.iter_mut().flat_map(|gate| &mut gate.expectations).zip(values) {
+            expectation.values = values;
+        }
         report.rows = rows;
         report.results = results;
         report.exhibits = exhibits;

@@ -2,16 +2,15 @@
 
 mod settings;
 
-use crate::cli::args::{Configuration, Global};
+use crate::cli::args::{Configuration, Global, Inconclusive};
 use crate::cli::ids::Ids;
 use crate::cli::{limits, model, notes, output};
-use causet_analyses::detect::Settings;
 use causet_checkers::history::Value;
 use causet_checkers::verdict::CauseKind;
 use causet_collect::{
     Addresses, ClusterConsistency, ClusterOptions, CollectOptions, Durability, Publish, Route, StoreOptions, TlsOptions,
 };
-use causet_gate::config::Loaded;
+use causet_gate::config::{FailOn, Loaded};
 use causet_gate::rules;
 use causet_pipeline::plan::Plan;
 use causet_pipeline::{CheckOptions, OperationOrder, clocks_within};
@@ -115,6 +114,15 @@ struct Judging {
     /// Print violations and findings as JSON lines; short for --report ndjson
     #[arg(long, overrides_with = "report")]
     json: bool,
+    /// With --timeout: whether an unknown verdict fails the run
+    #[arg(long, value_enum, default_value_t = Inconclusive::Fail, value_name = "HOW")]
+    inconclusive: Inconclusive,
+    /// With --timeout: exit with 0 if there is nothing to check
+    #[arg(long)]
+    allow_empty: bool,
+    /// With --timeout: exit with 0 whatever the verdict
+    #[arg(long)]
+    exit_zero: bool,
 }
 
 /// Several instances that share the load. All of them get the same settings, except for --id.
@@ -298,7 +306,11 @@ fn collector(args: &Arguments, global: &Global, loaded: Option<&Loaded>) -> Resu
         ..StoreOptions::new(folder)
     });
     let defaults = CollectOptions::default();
-    let (mut checks, thresholds) = questions(args, loaded)?;
+    let plan = plan(loaded)?;
+    let mut checks = checks(args, loaded, plan.as_ref())?;
+    // A baseline has the fingerprints that the gate gave the stored spans.
+    let known_as = plan.as_ref().map(Plan::traces_are_known_as).filter(|name| !name.is_empty());
+    checks.iter_mut().for_each(|check| check.known_as.clone_from(&known_as));
     checks.iter().try_for_each(causet_pipeline::CheckOptions::validate_for_spans)?;
     if let Some(order) = &args.live.clock_uncertainty {
         if checks.is_empty() {
@@ -320,7 +332,8 @@ fn collector(args: &Arguments, global: &Global, loaded: Option<&Loaded>) -> Resu
         }),
         cluster: args.sharing.cluster(),
         checks,
-        thresholds,
+        thresholds: plan.as_ref().map(|plan| plan.thresholds.clone()).unwrap_or_default(),
+        gate: plan.map(Arc::new),
         delay: args.live.max_delay,
         hosts: args.allow_host.clone(),
         upload_timeout: args.upload_timeout,
@@ -359,41 +372,55 @@ fn serve(args: &Arguments, global: &Global, loaded: Option<&Loaded>) -> Result<u
             }
         })?;
 
-        // A service that is stopped has not failed. The checks of a configuration are decided by the gate, if it gets a store.
-        let is_test = context.stop().raised() == Some(CauseKind::Timeout)
-            && (!args.live.check.is_empty() || args.store.is_none());
-        let counting = summaries
-            .iter()
-            .zip(&collector.checks)
-            .filter(|(_, check)| is_test && check.fail_on != causet_gate::config::FailOn::Never);
-        let counting: Vec<_> = counting.map(|(summary, _)| summary).collect();
-        let has_verdicts = !counting.iter().any(|summary| summary.has_no_verdict() || summary.has_suspicion());
-        let shown = if counting.is_empty() {
-            summaries.iter().filter(|it| it.has_operations()).collect()
-        } else {
-            counting.clone()
-        };
-        let [ruling, shown] = [counting, shown].map(|summaries| {
-            let violations = summaries.iter().flat_map(|summary| (0..summary.violations).map(|_| Answer::Violated));
-            Ruling::new(violations, summaries.iter().map(|summary| summary.coverage()).collect())
+        // A service that is stopped has not failed.
+        let is_test = context.stop().raised() == Some(CauseKind::Timeout);
+        let checked = || summaries.iter().zip(&collector.checks);
+        let mut shown = Vec::from_iter(checked().filter(|(_, check)| is_test && check.fail_on != FailOn::Never));
+        let counts = !shown.is_empty();
+        if !counts {
+            shown = checked().filter(|(summary, _)| summary.has_operations()).collect();
+        }
+
+        let violations = shown.iter().flat_map(|(summary, _)| (0..summary.violations).map(|_| Answer::Violated));
+        let coverage = shown.iter().map(|(summary, check)| {
+            let mut coverage = summary.coverage();
+            if counts && check.fail_on == FailOn::Violated && summary.has_operations() {
+                coverage.accept_omissions();
+            }
+            coverage
         });
+        let ruling = Ruling::new(violations, coverage.collect());
 
         // Standard output has only problems.
-        last_line(&shown).iter().for_each(|line| notes::note_formatted(line));
-
-        // A correct system that is watched for a while may be idle, or cut off where it looks wrong.
-        Ok(ruling.exit_code(Leniency { violated: false, unknown: has_verdicts, empty: true }))
+        last_line(&ruling).iter().for_each(|line| notes::note_formatted(line));
+        let has_suspicion = shown.iter().any(|(summary, _)| summary.has_suspicion());
+        Ok(if counts { ruling.exit_code(args.live.leniency(has_suspicion)) } else { 0 })
     })
 }
 
-/// What to check operations for, and the thresholds of detectors: from the flags, or else from causet.toml.
-fn questions(args: &Arguments, loaded: Option<&Loaded>) -> Result<(Vec<CheckOptions>, Settings), String> {
-    // A file with only [collect] gives a gate nothing to do, but is enough here.
+impl Judging {
+    /// A suspected violation is more than an inconclusive run.
+    fn leniency(&self, has_suspicion: bool) -> Leniency {
+        Leniency {
+            violated: self.exit_zero,
+            unknown: self.exit_zero || self.inconclusive == Inconclusive::Pass && !has_suspicion,
+            empty: self.exit_zero || self.allow_empty,
+        }
+    }
+}
+
+fn lines(errors: &[InputError]) -> String {
+    errors.iter().map(ToString::to_string).collect::<Vec<_>>().join("\n")
+}
+
+/// A file with only [collect] gives a gate nothing to do, but is enough here.
+fn plan(loaded: Option<&Loaded>) -> Result<Option<Plan>, String> {
     let has_questions = |Loaded { config, .. }: &&Loaded| !config.checks.is_empty() || config.analyze.is_some();
-    let plan = loaded.filter(has_questions).cloned().map(Plan::new).transpose();
-    let lines = |errors: Vec<InputError>| errors.iter().map(ToString::to_string).collect::<Vec<_>>().join("\n");
-    let plan = plan.map_err(lines)?;
-    let thresholds = plan.as_ref().map(|plan| plan.thresholds.clone()).unwrap_or_default();
+    loaded.filter(has_questions).cloned().map(Plan::new).transpose().map_err(|errors| lines(&errors))
+}
+
+/// What to check operations for: from the flags, or else from causet.toml.
+fn checks(args: &Arguments, loaded: Option<&Loaded>, plan: Option<&Plan>) -> Result<Vec<CheckOptions>, String> {
     let Judging { check: properties, model, .. } = &args.live;
     let has_program = |loaded: &Loaded| {
         loaded.config.checks.iter().any(|check| check.inputs.is_empty() && check.program(loaded.folder()).is_some())
@@ -407,12 +434,12 @@ fn questions(args: &Arguments, loaded: Option<&Loaded>) -> Result<(Vec<CheckOpti
         );
     }
     if !properties.is_empty() {
-        let rules = loaded.map(rules::rules).transpose().map_err(lines)?.unwrap_or_default();
+        let rules = loaded.map(rules::rules).transpose().map_err(|errors| lines(&errors))?.unwrap_or_default();
         let (properties, model, rules) = (properties.clone(), model.clone(), Arc::new(rules));
         let model_options = args.live.model_option.clone();
         let options = CheckOptions { properties, model, model_options, rules, ..CheckOptions::default() };
         options.validate()?;
-        return Ok((vec![options], thresholds));
+        return Ok(vec![options]);
     }
     // Checks with inputs of their own are about files.
     let checks = plan.iter().flat_map(|plan| plan.checks.iter().zip(&plan.loaded.config.checks));
@@ -421,7 +448,7 @@ fn questions(args: &Arguments, loaded: Option<&Loaded>) -> Result<(Vec<CheckOpti
         let properties = if check.property.is_empty() { Vec::new() } else { options.properties.clone() };
         CheckOptions { properties, ..options.clone() }
     });
-    Ok((checks.collect(), thresholds))
+    Ok(checks.collect())
 }
 
 fn token(path: &PathBuf) -> Result<String, String> {

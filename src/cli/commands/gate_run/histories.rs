@@ -118,7 +118,7 @@ impl HistoryFiles {
         coverage.list(&others, "file", "not recognized as a history, and not checked");
         coverage.list(&hidden, "hidden history file", "not checked");
 
-        // Beside spans, an earlier step of the job may have recorded the histories on purpose.
+        // Beside spans, a job without a configuration needs no history.
         if has_spans && !is_configured {
             coverage.name(leftovers.len() as u64, "old history file", "not checked");
             plan.command.other_files.extend(leftovers);

@@ -4,6 +4,7 @@
 
 use super::{Access, Handler, Structure, Visits};
 use crate::change::CHANCE;
+use crate::compare::replaced_ids::possible_routes;
 use crate::outcome::{Evidence, Finding, Severity, fingerprint};
 use crate::registry::Entry;
 use crate::statistics::chance_of_rise;
@@ -32,27 +33,50 @@ struct Comparison<'a> {
     /// The level of significance; none for two runs of one test.
     chance: Option<f64>,
     findings: Vec<Finding>,
+    doubtful: Vec<Finding>,
+}
+
+/// The changes in the calls of handlers.
+pub struct StructureChanges {
+    /// The worst first.
+    pub certain: Vec<Finding>,
+    /// Calls that are gone or new, while the other side has one whose name may differ only in an id.
+    pub doubtful: Vec<Finding>,
+}
+
+/// Whether `other` lacks a call of `own`, but has one that `own` lacks and that may be of the same route.
+fn may_be_replaced(call: &str, own: &Handler, other: &Handler) -> bool {
+    let routes = BTreeSet::from_iter(possible_routes(call));
+    let mut unshared = other.calls.keys().filter(|name| !own.calls.contains_key(*name));
+    !other.calls.contains_key(call) && unshared.any(|name| possible_routes(name).any(|route| routes.contains(&route)))
 }
 
 impl Structure {
     /// How the handlers of `head` differ from these, the most severe change first.
     pub fn changes(&self, head: &Self) -> Vec<Finding> {
+        self.changes_by_certainty(head).certain
+    }
+
+    /// The same, and those that an id in a name may explain.
+    pub fn changes_by_certainty(&self, head: &Self) -> StructureChanges {
         let calls = self.handlers.values().flat_map(|handler| handler.calls.values());
         let hypotheses: usize = calls.map(|call| 1 + call.before.len() + call.parallel.len()).sum();
         let chance = (!self.is_same_test(head)).then(|| CHANCE / (self.handlers.len() + hypotheses) as f64);
 
-        let mut findings = Vec::new();
+        let (mut findings, mut doubtful) = (Vec::new(), Vec::new());
         for (name, base) in &self.handlers {
             let Some(now) = head.handlers.get(name) else { continue };
-            let mut comparison = Comparison { name, base, head: now, chance, findings: Vec::new() };
+            let mut comparison =
+                Comparison { name, base, head: now, chance, findings: Vec::new(), doubtful: Vec::new() };
             comparison.presence(self, head);
             comparison.repetitions();
             comparison.order();
             comparison.errors();
             findings.append(&mut comparison.findings);
+            doubtful.append(&mut comparison.doubtful);
         }
         findings.order_by_key(|finding| Reverse(finding.severity));
-        findings
+        StructureChanges { certain: findings, doubtful }
     }
 
     /// The handlers that `head` lacks, if it is a run of the same test.
@@ -155,6 +179,7 @@ impl Comparison<'_> {
                     (Severity::High, format!("no longer calls `{call}`"))
                 };
             self.report(["gone", call], severity, &what, rise);
+            self.doubtful.extend(self.findings.pop_if(|_| may_be_replaced(call, base, head)));
         }
 
         for call in head.calls.keys() {
@@ -169,6 +194,7 @@ impl Comparison<'_> {
                 times => format!("now calls `{call}` {times} times"),
             };
             self.report(["new", call], Severity::Medium, &what, rise);
+            self.doubtful.extend(self.findings.pop_if(|_| may_be_replaced(call, head, base)));
         }
     }
 

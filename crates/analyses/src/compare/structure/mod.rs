@@ -19,6 +19,7 @@ mod text;
 pub use by_test::{TestComparison, TestRuns};
 pub(super) use changes::MIN_VISITS_OF_TEST;
 pub use changes::STRUCTURE_CHANGE;
+pub use changes::StructureChanges;
 pub use conflicts::Conflicts;
 pub use earlier::{HandlerRun, newly_visible};
 pub use merged::MergedFile;
