@@ -66,47 +66,49 @@ pub struct RunViolation {
     pub nodes: Vec<String>,
 }
 
-/// The first such violation in a `truth.json`, if it can be read and has one.
-pub fn violation(text: &str) -> Option<RunViolation> {
-    #[derive(Deserialize)]
-    struct Judged {
-        nodes: Vec<String>,
-        verdict: Verdict,
-        #[serde(default)]
-        breaches: Vec<Breach>,
+/// The part of a `truth.json` that says how the run was judged.
+#[derive(Deserialize)]
+struct Judged {
+    nodes: Vec<String>,
+    #[serde(default)]
+    verdict: JudgedVerdict,
+    #[serde(default)]
+    breaches: Vec<JudgedBreach>,
+}
+
+/// It has these fields only if it is a violation.
+#[derive(Default, Deserialize)]
+#[serde(default)]
+struct JudgedVerdict {
+    by: Option<String>,
+    property: String,
+    detail: String,
+}
+
+#[derive(Deserialize)]
+struct JudgedBreach {
+    node: String,
+    invariant: String,
+}
+
+/// The first such violation in a `truth.json`, if it has one.
+pub fn violation(text: &str) -> serde_json::Result<Option<RunViolation>> {
+    let Judged { nodes, verdict, breaches } = serde_json::from_str(text)?;
+    if verdict.by.is_some_and(|by| by != crate::JudgedBy::History.id()) {
+        return Ok(Some(RunViolation { property: verdict.property, detail: verdict.detail, nodes }));
     }
 
-    /// It has these fields only if it is a violation.
-    #[derive(Deserialize)]
-    struct Verdict {
-        by: String,
-        property: String,
-        detail: String,
-    }
-
-    #[derive(Deserialize)]
-    struct Breach {
-        node: String,
-        invariant: String,
-    }
-
-    let Judged { nodes, verdict, breaches } = serde_json::from_str(text).ok()?;
-    if verdict.by != crate::JudgedBy::History.id() {
-        return Some(RunViolation { property: verdict.property, detail: verdict.detail, nodes });
-    }
-    let Breach { node, invariant } = breaches.into_iter().next()?;
-    Some(RunViolation { detail: format!("{node} violated `{invariant}`"), property: invariant, nodes })
+    Ok(breaches.into_iter().next().map(|JudgedBreach { node, invariant }| RunViolation {
+        detail: format!("{node} violated `{invariant}`"),
+        property: invariant,
+        nodes,
+    }))
 }
 
 /// Whether a `truth.json` can be read, and lists a step that violated an invariant.
 #[doc(hidden)]
 pub fn has_breaches(path: &Path) -> bool {
-    #[derive(Deserialize)]
-    struct Breaches {
-        breaches: Vec<serde::de::IgnoredAny>,
-    }
-
-    let file = std::fs::read(path).ok().and_then(|bytes| serde_json::from_slice::<Breaches>(&bytes).ok());
+    let file = std::fs::read(path).ok().and_then(|bytes| serde_json::from_slice::<Judged>(&bytes).ok());
     file.is_some_and(|file| !file.breaches.is_empty())
 }
 

@@ -53,7 +53,7 @@ fn each_kind_of_violation_is_counted_shrunk_and_replayed() {
         for file in FILES {
             assert!(desk.read(format!("out/seed-1/{file}")) == desk.read(format!("again/{file}")), "{mode}: {file}");
         }
-        desk.run("check again").exits(3).says(invariant);
+        desk.run("check again").exits(1).says(invariant);
         desk.run("simulate --replay out/seed-1/run.toml --out again --bin python3 -- store.py").exits(0);
     }
 }

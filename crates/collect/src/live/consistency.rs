@@ -407,7 +407,8 @@ impl Consistency {
 
         // A violation that stands has decided the run, and would be reported twice.
         let has_left = summary.left() > 0 || summary.needs_whole_run() && summary.unsettled == 0;
-        let is_needed = (has_left || summary.weak > summary.never_checked) && summary.violations == 0;
+        let has_accepted = summary.has_accepted();
+        let is_needed = (has_left || has_accepted || summary.weak > summary.never_checked) && summary.violations == 0;
         let Some(check) = self.final_check.take().filter(|_| is_needed) else { return summary };
 
         // A correct system that is watched for a while must not fail because of where the recording is cut. A run without any live
@@ -418,17 +419,28 @@ impl Consistency {
         let earlier = has_resumed.then(|| Loss::new(i64::MIN, self.began_at, "the run continues an earlier one"));
         let losses = [self.losses(), Vec::from_iter(earlier)].concat();
 
-        match check.run(&self.options, &losses, self.follows_promises, self.shows_values) {
+        let gate = self.gate.as_deref();
+        let seeks_all_anomalies = gate.is_some_and(Plan::accepts_anomalies);
+        let options = CheckOptions { seeks_all_anomalies, ..self.options.clone() };
+        let verdict = check.run(&options, &losses, self.follows_promises, self.shows_values);
+        summary.has_all_anomalies =
+            matches!(verdict, Ok(FinalVerdict::Holds | FinalVerdict::Violated { is_complete: true, .. }));
+
+        match verdict {
             Ok(FinalVerdict::Holds) if has_resumed && summary.counts.undecided + summary.unsettled > 0 => {}
             Ok(FinalVerdict::Holds) if has_resumed => summary.settle(),
             Ok(FinalVerdict::Holds) => summary.settle_whole_run(),
-            Ok(FinalVerdict::Violated(report)) if !may_be_cut_off || summary.has_no_verdict() => {
+            // The live check has reported these.
+            Ok(FinalVerdict::Violated { report, .. }) if has_accepted && gate.is_some_and(|it| it.accepts(&report)) => {
                 summary.settle_whole_run();
-                summary.add(&report, self.gate.as_deref());
+            }
+            Ok(FinalVerdict::Violated { report, .. }) if !may_be_cut_off || summary.has_no_verdict() => {
+                summary.settle_whole_run();
+                summary.add(&report, gate);
                 summary.assumes_all_spans = may_be_cut_off;
                 publish(&report);
             }
-            Ok(FinalVerdict::Violated(_)) => summary.undecided = Some(Undecided::CutOff),
+            Ok(FinalVerdict::Violated { .. }) => summary.undecided = Some(Undecided::CutOff),
             Err(reason) => summary.undecided = Some(reason),
         }
         summary

@@ -4,6 +4,7 @@
 //! kept in memory, because there may be no store, and a store may also have those of earlier runs.
 
 use super::reports::why_unknown;
+use causet_checkers::Doubt;
 use causet_checkers::history::Loss;
 use causet_pipeline::{CheckOptions, Context};
 use causet_report::outcome::{Answer, Report};
@@ -31,7 +32,11 @@ pub(super) enum Undecided {
 
 pub(super) enum FinalVerdict {
     Holds,
-    Violated(Box<Report>),
+    Violated {
+        report: Box<Report>,
+        /// Whether all else holds, so that the report has all anomalies of the run.
+        is_complete: bool,
+    },
 }
 
 pub(super) struct FinalCheck {
@@ -96,8 +101,11 @@ impl FinalCheck {
             options.received_spans(&spans, "live", losses, follows_promises, &context);
 
         if results.iter().any(|result| result.answer == Answer::Violated) {
+            let is_complete = errors.is_empty()
+                && results.iter().all(|result| result.is_definite() && result.doubt != Some(Doubt::HiddenAnomalies));
             results.retain(|result| result.answer == Answer::Violated);
-            return Ok(FinalVerdict::Violated(Box::new(Report { results, ..Report::new("check") })));
+            let report = Box::new(Report { results, ..Report::new("check") });
+            return Ok(FinalVerdict::Violated { report, is_complete });
         }
         if errors.is_empty() && !results.is_empty() && results.iter().all(|result| result.answer == Answer::Holds) {
             return Ok(FinalVerdict::Holds);

@@ -14,6 +14,8 @@ pub struct CheckSummary {
     pub violations: u64,
     /// The number of those that it accepts, by the name of their object.
     pub(super) accepted: BTreeMap<String, u64>,
+    /// Whether the final check has found all anomalies, so that none hides behind an accepted one.
+    pub(super) has_all_anomalies: bool,
     pub(super) counts: MonitorCounts,
     /// The operations on keys and registers that had not settled at the end.
     pub(super) unsettled: u64,
@@ -61,6 +63,10 @@ impl CheckSummary {
         } else {
             self.violations += 1;
         }
+    }
+
+    pub(super) fn has_accepted(&self) -> bool {
+        self.accepted.values().any(|&count| count > 0)
     }
 
     /// Notes that the final check has decided the operations that were left.
@@ -145,6 +151,9 @@ impl CheckSummary {
         coverage.name(self.unselected, "call", "on keys that are not selected");
         if let Some(suspicion) = counts.suspicion {
             coverage.note(suspicion, OmissionEffect::Unknown);
+        }
+        if self.has_accepted() && !self.has_all_anomalies && self.violations == 0 {
+            coverage.note("other anomalies may hide behind the accepted ones", OmissionEffect::Unknown);
         }
         if counts.checked > 0 && counts.tested == 0 {
             coverage.note("no result could have been wrong", OmissionEffect::Unknown);

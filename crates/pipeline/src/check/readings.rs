@@ -9,13 +9,14 @@ use crate::{Context, Data};
 use causet_checkers::history::History;
 use causet_checkers::{Doubt, Shrink};
 use causet_report::outcome::{Answer, CheckResult, Report};
-use std::collections::BTreeSet;
+use std::collections::{BTreeMap, BTreeSet};
 use std::path::Path;
 
 /// Later times are from a clock that did not start with the run, so that files which overlap were recorded together.
 const SHARED_CLOCK: i64 = 1_000_000_000;
 
 /// Who recorded a history, and when.
+#[derive(Clone)]
 struct ClientFile {
     path: String,
     processes: BTreeSet<String>,
@@ -75,24 +76,44 @@ impl CheckOptions {
     pub(crate) fn weigh_clients(
         &self,
         files: &ClientFiles,
-        merge: impl FnOnce(&[&str], &Context) -> Option<Data>,
+        merge: impl Fn(&[&str], &Context) -> Option<Data>,
         first: usize,
         context: &Context,
         report: &mut Report,
     ) {
-        let paths = files.of_one_run();
-        if paths.is_empty() || self.are_separate {
+        if self.are_separate {
             return;
         }
 
         let context = &context.silent().with_reading(|reading| reading.merges = true);
-        let merged = merge(&paths, context).map(|data| crate::check(&data, &self.for_verdict(), context));
-        // No model has the operations of all files, so they are not of one system.
-        if merged.as_ref().is_some_and(|merged| merged.answer() == Some(Answer::Error)) {
-            return;
+        let as_one =
+            |paths: &[&str]| merge(paths, context).map(|data| crate::check(&data, &self.for_verdict(), context));
+        let is_error = |merged: &Report| merged.answer() == Some(Answer::Error);
+
+        let paths = files.of_one_run();
+        if !paths.is_empty() {
+            let merged = as_one(&paths);
+            if !merged.as_ref().is_some_and(is_error) {
+                return self.weigh_run(&paths, merged.as_ref(), first, report);
+            }
         }
 
-        let paths = BTreeSet::from_iter(paths);
+        // The files are not all of one system, but those of one model may be.
+        let own = report.results[first..].iter().filter(|result| result.check == self.name);
+        let model_of = BTreeMap::from_iter(own.map(|result| (result.input.clone(), result.model.clone())));
+        for model in BTreeSet::from_iter(model_of.values()) {
+            let group = files.0.iter().filter(|file| model_of.get(&file.path) == Some(model));
+            let group = ClientFiles(group.cloned().collect());
+            let paths = group.of_one_run();
+            if !paths.is_empty() {
+                self.weigh_run(&paths, as_one(&paths).filter(|merged| !is_error(merged)).as_ref(), first, report);
+            }
+        }
+    }
+
+    /// Weighs the results of some files against their report as one run, which is unknown if there is none.
+    fn weigh_run(&self, paths: &[&str], merged: Option<&Report>, first: usize, report: &mut Report) {
+        let paths = BTreeSet::from_iter(paths.iter().copied());
         let is_part = |result: &CheckResult| result.check == self.name && paths.contains(&*result.input);
         let together = merged.map_or(Answer::Unknown, |merged| worst(&merged.results));
         let apart = worst(report.results[first..].iter().filter(|result| is_part(result)));

@@ -45,10 +45,18 @@ impl CheckOptions {
 
     /// Adds the violation that the simulator has found beside the history of the run that wrote this file, if there is one.
     pub(crate) fn add_simulated_violation(&self, input: &str, history: Option<&History>, report: &mut Report) {
-        let Some(found) = super::faults::truth_text(Path::new(input)).and_then(|text| truth::violation(&text.ok()?))
-        else {
-            return;
+        let Some(text) = super::faults::truth_text(Path::new(input)) else { return };
+        let found = match text.and_then(|text| truth::violation(&text).map_err(|error| error.to_string())) {
+            Ok(Some(found)) => found,
+            Ok(None) => return,
+            // It may be that of a run which violated an invariant.
+            Err(error) => {
+                let detail = format!("truth.json: {error}; to check {input} without it, move it away");
+                report.cause.get_or_insert(Unknown::new("missing-data", detail));
+                return;
+            }
         };
+
         // The `truth.json` of another run has other clients.
         if history.is_none_or(|history| {
             history.processes().iter().take(1).all(|name| found.nodes.iter().any(|node| node == name))

@@ -69,7 +69,13 @@ pub(crate) fn obstacle(fields: &[UnreadField], context: &Context) -> Option<Fiel
     let position = if first.position.is_empty() { String::new() } else { format!("{}: ", first.position) };
     let (noun, verb) = if named.len() == 1 { ("field", "is") } else { ("fields", "are") };
     // Otherwise one setting may give a verdict that rests on the other fields.
-    let deny = if policy == UnknownFields::Warn { "set `unknown-fields = \"deny\"`, and " } else { "" };
+    let deny = match policy {
+        UnknownFields::Warn => "set `unknown-fields = \"deny\"`, and ",
+        UnknownFields::Deny if named.iter().all(|field| field.kind == UnreadKind::Harmless) => {
+            "remove `unknown-fields = \"deny\"`, or "
+        }
+        _ => "",
+    };
     Some(FieldQuestion {
         subject: format!("{position}the {noun} {} {verb} not understood", UnreadField::names(named.iter().copied())),
         usual_answer: UnreadField::irrelevant(&named)?,

@@ -127,7 +127,7 @@ impl Plan {
     }
 
     /// Whether some anomalies of a key may be accepted while others are not.
-    fn accepts_anomalies(&self) -> bool {
+    pub fn accepts_anomalies(&self) -> bool {
         self.writes_baseline
             || self.baseline.as_ref().is_some_and(KnownIssues::names_anomalies)
             || self.suppressions.iter().any(Suppression::names_anomaly)

@@ -53,7 +53,7 @@ pub fn simulate(experiment: &Experiment, options: &SimulateOptions, context: &Co
     let smaller = minimize(experiment, options.shrink, context);
     let (run, judgement) = lab::perform(&smaller, Recording::Full, Shrink::Auto);
     // A corrected system may rightly refuse the few operations of a shrunk run.
-    let untested = judgement.untested.clone().filter(|_| experiment.planned.is_empty());
+    let untested = judgement.untested.clone().filter(|_| experiment.planned.is_empty() && replayed.is_none());
     let mut report = report_run((smaller, run, judgement), options.out.as_deref(), replayed, context);
     if let Some(text) = untested {
         // Invariants and liveness have no model.
@@ -201,7 +201,7 @@ pub(super) fn report_search(
     };
     let about = Circumstances { input: &range, property, ..Circumstances::default() };
     let mut result = CheckResult::unchecked(&History::default(), answer, cause, &about);
-    if answer == Answer::Holds && found.untested == search.seeds && experiment.system.command().is_none() {
+    if answer == Answer::Holds && found.untested == search.seeds {
         result.withhold(Doubt::NothingTested, "no seed had a result that could have been wrong".to_owned());
     }
     report.results.push(result);
