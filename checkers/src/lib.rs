@@ -78,12 +78,20 @@ pub fn prepare<'a>(history: &'a history::History, query: &'a Query<'a>) -> Resul
 }
 
 /// Checks a history against a custom model, with each key as an independent object.
+///
+/// The verdict is unknown if no operation succeeded, because such a history tests nothing.
 pub fn check_model<M: models::Model>(
     history: &history::History,
     model: &M,
     budget: &budget::Budget,
 ) -> verdict::Verdict {
-    query::run_model(model, history, budget)
+    match query::run_model(model, history, budget) {
+        verdict::Verdict::Holds(_) if history.len() == history.pending() => verdict::Verdict::Unknown(verdict::Cause {
+            kind: verdict::CauseKind::MissingData,
+            detail: "no operation succeeded, so nothing was tested".to_owned(),
+        }),
+        found => found,
+    }
 }
 
 /// Panics with an explanation unless a history is linearizable: `assert_linearizable!(history, Register)`.

@@ -82,7 +82,21 @@ pub fn agree_on_two_keys<M: Model + Clone>(random: &mut Random, model: &M, domai
             let is_shown = |index: usize| found[0].operations.contains(&(index as u32));
             assert!(!oracle::holds_for(&joined, &both, &is_shown), "{found:?}\n{keyed:?}");
         }
-        Verdict::Unknown(cause) => panic!("{cause}: {keyed:?}"),
+        Verdict::Unknown(cause) => {
+            assert!(keyed.len() == keyed.pending() && oracle::holds(&joined, &both), "{cause}: {keyed:?}");
+        }
+    }
+}
+
+#[test]
+fn a_custom_model_gives_no_pass_unless_an_operation_succeeded() {
+    for (completion, verdict) in
+        [(Completion::Fail, "unknown"), (Completion::Info, "unknown"), (Completion::Ok(Value::Nil), "holds")]
+    {
+        let mut history = HistoryBuilder::new();
+        history.invoke("ann", "write", Value::Nil, Value::Int(1), None).unwrap();
+        history.complete("ann", "write", completion, None).unwrap();
+        assert_eq!(check_model(&history.finish(), &Register::default(), &Budget::default()).id(), verdict);
     }
 }
 
