@@ -176,8 +176,6 @@ fn a_failed_assertion_of_a_command_that_succeeds_is_only_named() {
 #[test]
 fn the_last_line_of_a_pass_names_the_fresh_histories_that_were_not_checked() {
     for (script, omission) in [
-        ("cp stale histories/.kv.jsonl", "1 hidden history file not checked (histories/.kv.jsonl)"),
-        ("mkdir histories/.run; cp stale histories/.run/.kv", "1 hidden history file not checked (histories/.run/.kv)"),
         ("printf 'who,what\\nann,put\\n' > histories/kv.csv", "not checked (histories/kv.csv)"),
         ("cp fresh histories/ann; sed s/ann/bob/ fresh > histories/bob", "one process each not checked together"),
     ] {
@@ -185,6 +183,17 @@ fn the_last_line_of_a_pass_names_the_fresh_histories_that_were_not_checked() {
             let ran = gate_script(&project(), &[], &format!("mkdir histories; {script}; {other}")).exits(0);
             let verdict = ran.text.lines().rfind(|line| line.starts_with('✓')).unwrap();
             assert!(verdict.contains(omission), "{}", ran.text);
+        }
+    }
+}
+
+#[test]
+fn a_fresh_hidden_history_is_unknown_unless_it_is_ignored() {
+    for (path, glob) in [("histories/.kv.jsonl", ".kv.jsonl"), ("histories/.run/.kv", ".run")] {
+        for other in ["./send good", &records("fresh")] {
+            let script = format!("mkdir -p histories/.run; cp stale {path}; {other}");
+            gate_script(&project(), &[], &script).exits(3).says(&format!("{path} is hidden"));
+            gate_script(&project(), &["--ignore", glob], &script).exits(0).omits("hidden history");
         }
     }
 

@@ -41,7 +41,7 @@ impl FileVersion {
 #[derive(Default)]
 pub(super) struct HistoryFiles {
     inputs: BTreeMap<PathBuf, Option<FileVersion>>,
-    /// The hidden files beside them, which no check reads.
+    /// The hidden files beside them, which no check reads and the user has not ignored.
     hidden: BTreeMap<PathBuf, Option<FileVersion>>,
 }
 
@@ -61,7 +61,7 @@ impl HistoryFiles {
                     InputPlace::File { path, .. } => {
                         found.insert(path.clone(), FileVersion::of(&path));
                     }
-                    InputPlace::Ignored { path, rule } if rule == HIDDEN => {
+                    InputPlace::Ignored { path, rule } if rule == HIDDEN && ignore.rule(&path, false).is_none() => {
                         // Links can form cycles.
                         let Ok(target) = fs::canonicalize(&path) else { continue };
                         if hidden_paths.insert(target) {
@@ -116,7 +116,10 @@ impl HistoryFiles {
             context.note("if an unrecognized file is a history with custom field names, run `causet init --from FILE`");
         }
         coverage.list(&others, "file", "not recognized as a history, and not checked");
-        coverage.list(&hidden, "hidden history file", "not checked");
+        for path in hidden {
+            let detail = format!("{path} is hidden, so no check has read it; rename it, or skip it with `--ignore`");
+            coverage.doubt(format!("hidden history not checked ({path})"), detail);
+        }
 
         // Beside spans, a job without a configuration needs no history.
         if has_spans && !is_configured {
