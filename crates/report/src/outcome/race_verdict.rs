@@ -62,7 +62,7 @@ impl RaceCoverage {
         )
     }
 
-    /// A write that could not be examined may be one half of a race.
+    /// A statement that could not be examined may be one half of a race.
     fn ground(&self) -> Coverage {
         let options = self.scopes_without_parameters.iter().map(|scope| {
             PARAMETER_OPTIONS
@@ -80,14 +80,16 @@ impl RaceCoverage {
         let mut coverage = Coverage::given(Judge::Races, self.requests)
             .decided(self.requests)
             .with_extent(counted(self.statements, "statement"));
-        for (number, state, detail) in [
-            (self.writes_without_parameters, "without parameters", &*without_parameters),
-            (self.writes_without_keys, "without a key", without_keys),
-            (self.unparsed_writes, "not parsed", "could not be parsed"),
+        let unparsed_reads = self.unparsed_statements.saturating_sub(self.unparsed_writes);
+        for (number, noun, state, detail) in [
+            (self.writes_without_parameters, "write", "without parameters", &*without_parameters),
+            (self.writes_without_keys, "write", "without a key", without_keys),
+            (self.unparsed_writes, "write", "not parsed", "could not be parsed"),
+            (unparsed_reads, "read", "not parsed", "could not be parsed; record whole statements with their times"),
         ] {
             if number > 0 {
-                let writes = counted(number, "write");
-                coverage.doubt(format!("{writes} {state}"), format!("{writes} {detail}"));
+                let statements = counted(number, noun);
+                coverage.doubt(format!("{statements} {state}"), format!("{statements} {detail}"));
             }
         }
         if self.is_sampled {
@@ -95,7 +97,6 @@ impl RaceCoverage {
             coverage.doubt(reason, format!("{reason}, and a race only shows if all its requests were kept"));
         }
 
-        coverage.name(self.unparsed_statements.saturating_sub(self.unparsed_writes), "read", "not parsed");
         coverage.name(self.writes_without_request, "write", "outside of any request");
         coverage.name(self.writes_presumed_rolled_back, "write", "taken as rolled back");
         if self.shared_objects > 0 && self.overlapping_requests == 0 {
@@ -165,5 +166,19 @@ impl Report {
         gate.warnings.extend(warnings.into_iter().map(|message| Warning { place: PLACE.to_owned(), message }));
         self.races = Some(races);
         self.race_coverage = Some(examined);
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::{Answer, RaceCoverage};
+    use crate::outcome::Ruling;
+
+    #[test]
+    fn a_read_that_was_not_parsed_withholds_the_pass() {
+        for (unparsed_statements, answer) in [(0, Answer::Holds), (1, Answer::Unknown)] {
+            let examined = RaceCoverage { requests: 2, statements: 4, unparsed_statements, ..RaceCoverage::default() };
+            assert_eq!(Ruling::new([Answer::Holds], vec![examined.ground()]).answer(), Some(answer));
+        }
     }
 }
