@@ -78,11 +78,10 @@ struct Judged {
 
 /// It has these fields only if it is a violation.
 #[derive(Default, Deserialize)]
-#[serde(default)]
 struct JudgedVerdict {
     by: Option<String>,
-    property: String,
-    detail: String,
+    property: Option<String>,
+    detail: Option<String>,
 }
 
 #[derive(Deserialize)]
@@ -94,8 +93,10 @@ struct JudgedBreach {
 /// The first such violation in a `truth.json`, if it has one.
 pub fn violation(text: &str) -> serde_json::Result<Option<RunViolation>> {
     let Judged { nodes, verdict, breaches } = serde_json::from_str(text)?;
-    if verdict.by.is_some_and(|by| by != crate::JudgedBy::History.id()) {
-        return Ok(Some(RunViolation { property: verdict.property, detail: verdict.detail, nodes }));
+    if let JudgedVerdict { by: Some(by), property: Some(property), detail: Some(detail) } = verdict
+        && by != crate::JudgedBy::History.id()
+    {
+        return Ok(Some(RunViolation { property, detail, nodes }));
     }
 
     Ok(breaches.into_iter().next().map(|JudgedBreach { node, invariant }| RunViolation {
