@@ -110,6 +110,28 @@ fn the_files_of_a_run_have_the_verdict_of_its_invariants() {
     for command in ["check run", "check run/history.jsonl", "check run/traces.otlp.jsonl", "gate"] {
         desk.run(command).exits(1).says("vote-kept");
     }
+
+    desk.write("run/truth.json", "{\"nodes\": [");
+    desk.run("check run/history.jsonl").exits(3).says("truth.json");
+}
+
+#[test]
+fn a_file_of_another_system_does_not_hide_that_clients_may_be_one_run() {
+    let line = |process: &str, rest: &str, at: u32| {
+        format!(r#"{{"process":"{process}",{rest},"call":{at},"return":{}}}"#, at + 5) + "\n"
+    };
+    let client = |process: &str, value: u32, put: u32, get: u32| {
+        line(process, &format!(r#""key":"k","f":"put","input":{value}"#), put)
+            + &line(process, &format!(r#""key":"k","f":"get","output":{value}"#), get)
+    };
+    let queue = line("q", r#""f":"enqueue","input":1"#, 10) + &line("q", r#""f":"dequeue","output":1"#, 20);
+
+    // Alone, each client reads its own write. Together, `a` reads what `b` has overwritten.
+    let desk =
+        Desk::with(&[("a.jsonl", client("a", 1, 10, 70)), ("b.jsonl", client("b", 2, 30, 50)), ("q.jsonl", queue)]);
+    for files in ["a.jsonl b.jsonl", "a.jsonl b.jsonl q.jsonl"] {
+        desk.run(&format!("check {files}")).exits(3).says("unmerged-clients");
+    }
 }
 
 #[test]

@@ -60,7 +60,7 @@ fn every_tool_answers_without_private_values() {
     let calls = [
         ("list_attributes", json!({}), "db.statement (private"),
         ("search_traces", json!({"where": "attribute('tenant') == 1", "limit": 1}), &*trace),
-        ("group_spans", json!({"by": "operation"}), "password = ‹1›"),
+        ("group_spans", json!({"by": "operation"}), "password = '‹1›'"),
         ("get_trace", json!({"trace_id": trace}), &*span),
         ("get_span", json!({"trace_id": trace, "span_id": span}), "db.statement = SELECT id FROM users"),
         ("find_causes", json!({}), "60 spans"),

@@ -31,7 +31,7 @@ fn a_value_a_blank_stretch_nesting_and_members_have_limits() {
         folder.run(&format!("query {file} --input-limit value=4MiB")).exits(0);
     }
     folder.run("check deep").exits(3).says("line 2").says("--input-limit nesting=N");
-    folder.run("check deep --input-limit nesting=200").exits(1);
+    folder.run("check deep --input-limit nesting=200").exits(3).says("does not matter, the property is violated");
     folder.run("check many --input-limit members=2").exits(2).says("--input-limit members=N");
     folder.run("check many --input-limit members=3").exits(1);
     folder.run("check many --input-limit member=3").exits(2).says("did you mean `members`");

@@ -138,7 +138,7 @@ fn outcomes_and_units_are_found_wherever_a_recorder_has_them() {
         (table("start,end,err", "1,2,<nil>", "3,4,-"), 1, "violated"),
         (table("start,end,status,err", "1,2,failed,deadline exceeded", "3,4,ok,").replace("null", "1"), 0, "1 pending"),
         (table("start,end", "1,2", "3,4").replace("input,output", "value,seen").replace("null", "1"), 3, "`seen`"),
-        (table("start,end,success", "1,2,0", "3,4,1"), 0, "1 pending"),
+        (table("start,end,success", "1,2,0", "3,4,1"), 3, "1 pending"),
         (table("start,end,success", "1,2,1", "3,4,1"), 1, "violated"),
         (table("start,end", "00:00:00,00:00:00.5", "00:00:01.000,00:00:02"), 1, "violated"),
         (table("start,end", "23:59:58,23:59:59", "00:00:01,00:00:02"), 3, "midnight"),

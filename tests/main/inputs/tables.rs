@@ -171,7 +171,7 @@ fn a_mapping_decides_in_its_own_table_and_its_flags_in_all() {
         ("failed = 'NACK'", format!(r#"{ids},"duration":9,"status":"ACK""#), 3, "list it in `ok` or `failed`"),
         ("ok = ['2xx', '404']", format!(r#"{ids},"duration":9,"status":204"#), 0, "holds"),
         ("ok = ['2xx', '404']", format!(r#"{ids},"duration":9,"status":400"#), 1, "100"),
-        ("duration = 'took_ms'", format!(r#"{ids},"took_ms":null,"end":1790000000900"#), 3, "is 900ms"),
+        ("duration = 'took_ms'", format!(r#"{ids},"took_ms":null,"end":1790000000900"#), 1, "900ms"),
         ("error = 'brokn'", format!(r#"{ids},"duration":9,"broken":true"#), 3, "did you mean `broken`?"),
         ("error = 'broken'", format!(r#"{ids},"duration":9"#), 0, "no span has a value in `broken`"),
     ] {

@@ -174,3 +174,23 @@ fn the_baseline_and_the_suppressions_of_the_gate_apply() {
     desk.run("baseline write").exits(0);
     expect(0);
 }
+
+#[test]
+fn no_anomaly_hides_behind_an_accepted_one() {
+    let suppression = "[[suppress]]\nrule = 'linearizable'\nanomaly = 'stale-read'\nreason = 'known'\n";
+    let desk = Desk::with(&[("causet.toml", suppression)]);
+
+    // Nobody has written 9.
+    for (last_read, passes) in [(2, true), (9, false)] {
+        let run = [("write", 1, 10, 20), ("write", 2, 30, 40), ("read", 1, 70, 80), ("read", last_read, 90, 95)];
+        for delay in ["100ms", "1h"] {
+            let options = format!("--max-delay {delay} --model register --config {}", desk.path("causet.toml"));
+            let ending = timed(&options, || None, PROTOBUF, &[operations(1, &run)]);
+            assert!(
+                if passes { ending.code == 0 } else { matches!(ending.code, 1 | 3) },
+                "{delay}: {}",
+                ending.printed
+            );
+        }
+    }
+}

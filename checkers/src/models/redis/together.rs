@@ -6,7 +6,8 @@ use crate::history::{History, Value};
 use crate::models::{Call, Model, Unsupported};
 use std::collections::BTreeMap;
 
-/// Each key of a batch may double its outcomes. Beyond so many, further ambiguous keys are no longer tracked.
+/// Each key of a batch may double its outcomes. Beyond so many, further ambiguous keys are no longer tracked, so that
+/// only a violation is certain; but see [`RedisKeys::drops_outcomes`].
 pub(super) const MAX_SUCCESSORS: usize = 256;
 
 #[derive(Clone, Default)]
@@ -15,6 +16,8 @@ pub(crate) struct RedisKeys {
     pub keys: Vec<(Value, RedisString)>,
     /// The operations of each batch in order, by the first one, which stands for all.
     pub batches: BTreeMap<u32, Vec<u32>>,
+    /// Whether a key beyond [`MAX_SUCCESSORS`] keeps one of its outcomes instead, so that only a pass is certain.
+    pub drops_outcomes: bool,
 }
 
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
@@ -75,7 +78,7 @@ impl Model for RedisKeys {
         let mut states = vec![cells.clone()];
         for (slot, mut possible) in outcomes {
             if possible.len() > 1 && states.len() * possible.len() > MAX_SUCCESSORS {
-                possible = vec![Cell::UNTRACKED];
+                possible = vec![if self.drops_outcomes { possible.swap_remove(0) } else { Cell::UNTRACKED }];
             }
             for mut state in std::mem::take(&mut states) {
                 for cell in &possible {

@@ -3,6 +3,7 @@
 //! A part of a batch that no other command on its key competes with can take effect at any moment of its interval. So only the
 //! keys of batches with two contended parts are searched together, and most recordings have few of those.
 
+use crate::Shrink;
 use crate::budget::Budget;
 use crate::explain::words;
 use crate::history::commands::CommandField;
@@ -11,7 +12,7 @@ use crate::models::redis::{RedisKeys, RedisString};
 use crate::order::Sort;
 use crate::properties::{Object, Subject, linearizability};
 use crate::query::Prepared;
-use crate::verdict::{Because, Counterexample, Outcome, Verdict};
+use crate::verdict::{Because, Cause, CauseKind, Counterexample, Outcome, Verdict};
 use std::collections::{BTreeMap, BTreeSet};
 
 /// The engine of the counterexamples.
@@ -135,9 +136,21 @@ impl Prepared<'_> {
     fn decide_group(&self, group: &RedisKeys, budget: &Budget) -> Verdict {
         let object = self.object_of(group);
         let objects = std::slice::from_ref(&object);
-        let subject = Subject { history: self.history, model: group, objects, shrink: self.query.shrink };
-        match linearizability::decide(&subject, &object, budget) {
+        let decide = |model: &RedisKeys, shrink| {
+            linearizability::decide(&Subject { history: self.history, model, objects, shrink }, &object, budget)
+        };
+
+        // The two searches differ only if a batch has too many outcomes.
+        let narrow = decide(&RedisKeys { drops_outcomes: true, ..group.clone() }, Shrink::Off);
+        if !matches!(narrow, Verdict::Violated(_)) {
+            return narrow;
+        }
+        match decide(group, self.query.shrink) {
             Verdict::Violated(found) => Verdict::Violated(vec![self.with_all_parts(group, &found[0])]),
+            Verdict::Holds(_) => {
+                let detail = "a command on several keys has too many possible outcomes".to_owned();
+                Verdict::Unknown(Cause { kind: CauseKind::Steps, detail })
+            }
             verdict => verdict,
         }
     }

@@ -76,6 +76,14 @@ fn integers(values: &str) -> impl Iterator<Item = i64> {
     values.split(' ').filter_map(carried::range).flat_map(|(first, last)| (first..=last).take(MAX_RANGE))
 }
 
+/// Describes a range of which `integers` leaves out values.
+fn cut_range(spans: &SpanStore) -> Option<String> {
+    let events = events(spans);
+    let mut ranges = events.iter().flat_map(|event| event.values.split(' ').filter_map(carried::range));
+    let (first, last) = ranges.find(|&(first, last)| (first..=last).nth(MAX_RANGE).is_some())?;
+    Some(format!("{PROPERTY} can't follow the values {first} to {last}: they are more than {MAX_RANGE}"))
+}
+
 /// The events of each step: its input, and the effects that follow without a gap.
 fn steps<'e, 'a>(events: &'e [Event<'a>]) -> impl Iterator<Item = &'e [Event<'a>]> {
     events.chunk_by(|one, next| {
@@ -153,12 +161,13 @@ pub fn early_acknowledgment(system: &dyn System, spans: &SpanStore) -> Option<St
 /// The same for the file of a run.
 ///
 /// # Errors
-/// It shows none, but a part of it can't be read.
+/// It shows none, but a part of it can't be read, or a range of values is too long to follow.
 pub(crate) fn in_file(system: &dyn System, traces: &Path, context: &Context) -> Result<Option<String>, String> {
     let data = read(&Inputs::new([traces.to_string_lossy()]), context);
     let unread = data.errors.first().cloned().or_else(|| data.inputs.iter().find_map(|input| unreadable(input, true)));
-    match (early_acknowledgment(system, &data.spans), unread) {
-        (None, Some(error)) => Err(error.to_string()),
+    let gap = unread.map(|error| error.to_string()).or_else(|| cut_range(&data.spans));
+    match (early_acknowledgment(system, &data.spans), gap) {
+        (None, Some(gap)) => Err(gap),
         (found, _) => Ok(found),
     }
 }
