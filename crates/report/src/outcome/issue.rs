@@ -109,7 +109,7 @@ impl<'a> Difference<'a> {
             match known.get(&*issue.fingerprint) {
                 None => difference.new.push(issue),
                 Some(old) if old.severity != issue.severity || issue.has_worse_values(old) => {
-                    difference.changed.push((old, issue))
+                    difference.changed.push((old, issue));
                 }
                 Some(_) => {}
             }
