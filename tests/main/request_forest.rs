@@ -67,6 +67,16 @@ fn rules_cover_a_request_with_its_linked_jobs() {
 }
 
 #[test]
+fn a_root_that_its_children_link_to_is_their_request_and_no_loop() {
+    let root = Sketch::new(500, "import", 2 * SECOND, 2 * SECOND + 50 * MS).of("cron", 1);
+    let job = Sketch::new(501, "row", 2 * SECOND + MS, 2 * SECOND + 9 * MS).of("worker", CONSUMER);
+    let job = job.below(&root).linked_to(&root);
+    let desk = Orders::new().with([root, job]);
+
+    desk.expect(r#"requires("import", "row")"#).exits(0);
+}
+
+#[test]
 fn a_failed_job_raises_the_rate_of_jobs_and_of_its_service_but_not_of_requests() {
     let orders = Orders::new();
     let mut spans = Vec::new();

@@ -5,7 +5,7 @@
 use super::Family;
 use super::idle::is_handling;
 use crate::semconv;
-use crate::store::{Any, SpanKind, SpanStore, StoredSpan};
+use crate::store::{Any, SpanKind, SpanLink, SpanStore, StoredSpan};
 use fixedbitset::FixedBitSet;
 
 impl Family {
@@ -62,7 +62,9 @@ fn only_passes_on(family: &Family, span: StoredSpan<'_>) -> bool {
 }
 
 pub(super) fn has_only_linked_jobs(family: &Family, span: StoredSpan<'_>) -> bool {
-    let is_linked_job = |child: StoredSpan<'_>| child.kind() == SpanKind::Consumer && child.links().len() > 0;
+    // A child that links to its parent has got its message from there.
+    let is_foreign = |link: SpanLink| (link.trace_id, link.span_id) != (span.trace_id(), span.id());
+    let is_linked_job = |child: StoredSpan<'_>| child.kind() == SpanKind::Consumer && child.links().any(is_foreign);
     !family.children(span.index()).is_empty() && family.children_of(span).all(is_linked_job)
 }
 
