@@ -190,8 +190,9 @@ class Report:
         raise TypeError("a report is neither true nor false; call assert_holds(), or compare its verdict")
 
     def assert_holds(self) -> None:
-        """Raises `AssertionError` with the report unless the verdict is `holds`. A history that tested nothing is `unknown`.
+        """Raises `AssertionError` with the report unless the verdict is `holds`.
 
+        A history that tested nothing is `unknown`.
         If it passes, each warning of the report is issued as a `CausetWarning`.
         """
         __tracebackhide__ = True
