@@ -175,14 +175,15 @@ fn a_failed_assertion_of_a_command_that_succeeds_is_only_named() {
 
 #[test]
 fn the_last_line_of_a_pass_names_the_fresh_histories_that_were_not_checked() {
-    for (script, omission) in [
+    for (script, last_words) in [
         ("printf 'who,what\\nann,put\\n' > histories/kv.csv", "not checked (histories/kv.csv)"),
-        ("cp fresh histories/ann; sed s/ann/bob/ fresh > histories/bob", "one process each not checked together"),
+        // These hold both alone and as one run, so nothing is left out.
+        ("cp fresh histories/ann; sed s/ann/bob/ fresh > histories/bob", "checks decided"),
     ] {
         for other in ["./send good", &records("fresh")] {
             let ran = gate_script(&project(), &[], &format!("mkdir histories; {script}; {other}")).exits(0);
             let verdict = ran.text.lines().rfind(|line| line.starts_with('✓')).unwrap();
-            assert!(verdict.contains(omission), "{}", ran.text);
+            assert!(verdict.contains(last_words), "{}", ran.text);
         }
     }
 }

@@ -79,7 +79,9 @@ fn no_period_of_a_valid_history_is_violated() {
 
     for time in ["19", "25", "40", "55", "65"] {
         for boundary in ["--since", "--until"] {
-            assert_eq!(check(&file, &[boundary, time, "--model-option", "initial=null"]), 0, "{boundary} {time}");
+            // After 65, one read only resolves the unknown start, so nothing is tested.
+            let code = if (boundary, time) == ("--since", "65") { 3 } else { 0 };
+            assert_eq!(check(&file, &[boundary, time, "--model-option", "initial=null"]), code, "{boundary} {time}");
         }
     }
     assert_eq!(check(&file, &["--since", "100"]), 4);

@@ -177,7 +177,7 @@ fn the_baseline_and_the_suppressions_of_the_gate_apply() {
 
 #[test]
 fn no_anomaly_hides_behind_an_accepted_one() {
-    let suppression = "[[suppress]]\nrule = 'linearizable'\nanomaly = 'stale-read'\nreason = 'known'\n";
+    let suppression = "[[check]]\nmodel = 'register'\n[[suppress]]\nrule = 'linearizable'\nanomaly = 'stale-read'\nreason = 'known'\n";
     let desk = Desk::with(&[("causet.toml", suppression)]);
 
     // Nobody has written 9.

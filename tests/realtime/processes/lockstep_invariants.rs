@@ -187,12 +187,12 @@ fn a_timeout_keeps_the_first_failure() {
 }
 
 #[test]
-fn a_real_run_ignores_reports_and_accepts_an_error_without_a_code() {
+fn a_real_run_compares_reports_and_accepts_an_error_without_a_code() {
     skip_without!(&["python3"]);
     let desk = desk();
     let command =
         "run --bin python3 --workload lin-kv --nodes 2 --duration 1s --out out -- store.py disagrees fails-cas";
-    desk.run(command).assert_exit(&[0, 3], command);
+    desk.run(command).exits(1).says("agree heartbeat");
     let history = desk.read("out/history.jsonl");
     let without_code = history.lines().find(|line| line.contains("error without a code")).unwrap();
     assert!(without_code.contains("\"info\""), "{without_code}");

@@ -175,9 +175,8 @@ fn a_run_without_a_write_is_inconclusive_and_so_are_its_files() {
     }
     out.write("faults.json", "{");
     let merged = causet("check --merge --report json").arg(out.join("traces.otlp.jsonl")).ran().json();
-    let is_warning =
-        |remark: &Value| remark["kind"] == "warning" && remark["text"].as_str().unwrap().contains("faults.json");
-    assert!(merged["remarks"].as_array().unwrap().iter().any(is_warning), "{merged}");
+    assert_eq!(merged["verdict"], "unknown");
+    assert!(merged["cause"]["detail"].as_str().unwrap().contains("faults.json"), "{merged}");
 }
 
 #[test]

@@ -5,12 +5,13 @@ use super::stronger::{Stronger, try_stronger};
 use crate::check::acknowledgments;
 use crate::check::recorded_run::{RECOVERS, options, withhold_passes};
 use crate::{CheckOptions, Context, Done, Inputs};
+use causet_checkers::Doubt;
 use causet_formats::json_text;
 use causet_harness::runner::TRACES_FILE;
 use causet_harness::runner::{
     self, ClusterUnderTest, Conducted, Disruption, HISTORY_FILE, OperationSource, RunManifest, TrialPlan,
 };
-use causet_report::outcome::{Answer, InputError, RemarkKind, Report, Unknown};
+use causet_report::outcome::{Answer, CheckResult, InputError, RemarkKind, Report, Unknown};
 use causet_systems::node::System;
 use std::time::Duration;
 
@@ -124,6 +125,11 @@ impl ClusterTest {
                 report
             }
         };
+        // A replay tests only its schedule, which may have no read.
+        let is_excused =
+            |result: &&mut CheckResult| self.trial.schedule.is_some() && result.doubt == Some(Doubt::NothingTested);
+        report.results.iter_mut().filter(is_excused).for_each(CheckResult::settle);
+
         failures.extend(self.check_acknowledgments(&history, context, &mut report).err());
         if let Some(description) = &run.failed_recovery {
             // A check of the files has found it in the manifest already.
