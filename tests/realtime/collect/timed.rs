@@ -177,20 +177,19 @@ fn the_baseline_and_the_suppressions_of_the_gate_apply() {
 
 #[test]
 fn no_anomaly_hides_behind_an_accepted_one() {
-    let suppression = "[[check]]\nmodel = 'register'\n[[suppress]]\nrule = 'linearizable'\nanomaly = 'stale-read'\nreason = 'known'\n";
-    let desk = Desk::with(&[("causet.toml", suppression)]);
+    let suppression = "[[suppress]]\nrule = 'linearizable'\nanomaly = 'duplicate-delivery'\nreason = 'known'\n";
+    let desk = Desk::with(&[("causet.toml", &format!("[[check]]\nmodel = 'fifo-queue'\n{suppression}"))]);
+    let twice = [("enqueue", 1, 10, 20), ("dequeue", 1, 30, 40), ("dequeue", 1, 50, 60)];
 
-    // Nobody has written 9.
-    for (last_read, passes) in [(2, true), (9, false)] {
-        let run = [("write", 1, 10, 20), ("write", 2, 30, 40), ("read", 1, 70, 80), ("read", last_read, 90, 95)];
+    // The next two messages arrive in order, or swapped.
+    for (first, second, passes) in [(2, 3, true), (3, 2, false)] {
+        let sent = [("enqueue", 2, 70, 80), ("enqueue", 3, 90, 100)];
+        let run = [&twice[..], &sent, &[("dequeue", first, 110, 120), ("dequeue", second, 130, 140)]].concat();
         for delay in ["100ms", "1h"] {
-            let options = format!("--max-delay {delay} --model register --config {}", desk.path("causet.toml"));
+            let options = format!("--max-delay {delay} --model fifo-queue --config {}", desk.path("causet.toml"));
             let ending = timed(&options, || None, PROTOBUF, &[operations(1, &run)]);
-            assert!(
-                if passes { ending.code == 0 } else { matches!(ending.code, 1 | 3) },
-                "{delay}: {}",
-                ending.printed
-            );
+            let codes: &[i32] = if passes { &[0] } else { &[1, 3] };
+            assert!(codes.contains(&ending.code), "{first} first, {delay}: {}", ending.printed);
         }
     }
 }

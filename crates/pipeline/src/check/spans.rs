@@ -41,7 +41,9 @@ impl CheckOptions {
     ) -> causet_report::outcome::Report {
         let mut report = Report::default();
         let known_as = self.known_as.as_deref().unwrap_or(name);
-        let source = Source { input: name, known_as, losses, follows_promises, ..Source::default() };
+        let seeks_all_anomalies = self.seeks_all_anomalies;
+        let source =
+            Source { input: name, known_as, losses, follows_promises, seeks_all_anomalies, ..Source::default() };
         self.spans(spans, source, context, &mut report);
         report
     }

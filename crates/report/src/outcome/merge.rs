@@ -218,6 +218,8 @@ mod tests {
             // The worst verdict wins; parts without anything to check do not matter.
             let worst = |reports: &[Report]| {
                 let answers = reports.iter().flat_map(|report| Vec::from_iter(report.ruling().answers()));
+                // A ruling has no pass beside an empty part, although its results hold.
+                let answers = answers.chain(reports.iter().flat_map(Report::judged));
                 answers.filter(|answer| *answer != Answer::Empty).max()
             };
             match parts.iter().all(|part| part.fail_on == parts[0].fail_on) {

@@ -70,13 +70,13 @@ fn clients_and_faults_go_to_their_roles_which_start_in_order() {
 
 #[test]
 #[cfg(feature = "collect")]
-fn races_in_the_spans_of_nodes_count_where_they_have_roles() {
+fn observed_races_in_the_spans_of_nodes_fail_the_run() {
     let export = "import os, urllib.request as web\nfor line in open('spans.jsonl', 'rb'):\n    \
         web.urlopen(web.Request(os.environ['OTEL_EXPORTER_OTLP_ENDPOINT'] + '/v1/traces', line, {'content-type': 'application/json'}))";
     for (recording, nodes, code, text) in [
         ("racy", "[role.app]", 1, r#""kind":"lost-update""#),
         ("fixed", "[role.app]", 0, r#""races":[]"#),
-        ("racy", "nodes = 1", 0, "the spans show 1 race"),
+        ("racy", "nodes = 1", 1, "the spans show 1 race"),
     ] {
         let Some(project) = with_script("python3 export.py", nodes) else { return };
         let spans = run(&format!("convert --to otlp-json testdata/races/tutorial/{recording}.otlp.zst")).stdout;
