@@ -37,7 +37,8 @@ func TestPorcupineHistoriesKeepTheirMeaning(t *testing.T) {
 	}{
 		{"stale", []operation{{0, nil, 11, nil, 20}, first}, "0 ok, 0 ok", "got violated"},
 		{"touching", []operation{first, {0, nil, 10, nil, 20}}, "0 ok, 0#2 ok", ""},
-		{"never returned", []operation{{0, put{1, OK}, 0, nil, math.MaxInt64}, {0, nil, 5, nil, 6}}, "0 info, 0#2 ok", ""},
+		{"never returned", []operation{{0, put{1, OK}, 0, nil, math.MaxInt64}, {0, nil, 5, nil, 6}, {1, nil, 7, 1, 8}},
+			"0 info, 0#2 ok, 1 ok", ""},
 		{"timed out", []operation{{0, put{1, Unknown}, 0, nil, 1}, {0, nil, 2, nil, 3}, {1, nil, 4, 1, 5}},
 			"0 info, 0#2 ok, 1 ok", ""},
 		{"refused", []operation{first, {0, put{2, Failed}, 11, nil, math.MaxInt64}, {0, nil, 13, 2, 14}},

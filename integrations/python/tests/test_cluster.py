@@ -112,7 +112,10 @@ def test_the_histories_of_an_archive_are_merged(tmp_path: Path) -> None:
 
 def test_false_is_a_refusal_only_if_no_key_has_booleans(tmp_path: Path) -> None:
     rows = [step(1, "enqueue", "jobs", input=1, output=False), step(2, "dequeue", "jobs", output=None)]
-    assert same_check(write(tmp_path / "h.jsonl", rows))["verdict"] == "holds"
+    rows += [step(3, "enqueue", "jobs", input=2), step(4, "dequeue", "jobs", output=2)]
+    path = write(tmp_path / "h.jsonl", rows)
+    assert [run("check", path)["verdict"] for run in (embedded, split)] == ["unknown", "unknown"]
+    assert same_check(path, "--unknown-fields=warn")["verdict"] == "holds"
     path = write(tmp_path / "h.jsonl", [step(0, "enqueue", "flags", input=True), *rows])
     assert [run("check", path)["verdict"] for run in (embedded, split)] == ["unknown", "unknown"]
     assert embedded("check", path, UNCHECKED)["verdict"] == "violated"
@@ -198,6 +201,7 @@ def test_workers_use_the_configuration_of_the_driver(tmp_path: Path) -> None:
 
 def test_a_hot_key_is_named(tmp_path: Path) -> None:
     rows = [{"process": 1, "f": "get", "key": "hot", "call": 2 * at, "return": 2 * at + 1} for at in range(10_000)]
+    rows[-2:] = [rows[-2] | {"f": "put", "input": 1}, rows[-1] | {"output": 1}]
     path = write(tmp_path / "h.jsonl", [*rows, rows[0] | {"key": "cold", "process": 2}])
     engine = [f"--engine={word}" for word in [sys.executable, ENGINE]]
     done = report([causet.executable(), "cluster", *engine, "check", path, "--partitions=3"])
