@@ -3,6 +3,8 @@
 use super::{CausalGraph, EdgeKind, EventId};
 use crate::causal::relation::Relation;
 use foldhash::{HashSet, HashSetExt};
+use std::cmp::Reverse;
+use std::collections::BinaryHeap;
 
 words!(Relation: Before = "before", After = "after", Concurrent = "concurrent", Equal = "equal", Unknown = "unknown");
 
@@ -46,10 +48,18 @@ impl CausalGraph {
     pub fn follow_any(&self, from: &[EventId], to: &[EventId]) -> Vec<bool> {
         let limit = to.iter().map(|event| self.rank[event.index()]).max().unwrap_or(0);
         let mut seen = HashSet::new();
-        let mut todo: Vec<u32> = from.iter().map(|event| event.0).collect();
-        while let Some(vertex) = todo.pop() {
-            let next = self.forward.of(vertex).iter().map(|(next, _)| *next);
-            todo.extend(next.filter(|next| self.rank[*next as usize] <= limit && seen.insert(*next)));
+        let mut unreached: HashSet<u32> = to.iter().map(|event| event.0).collect();
+
+        // The receive of a batch leads to all its jobs, so the paths that pass the fewest edges come first.
+        let step = |edges: usize, vertex: u32| Reverse((edges + self.forward.of(vertex).len(), vertex));
+        let mut todo: BinaryHeap<_> = from.iter().map(|event| step(0, event.0)).collect();
+        while let Some(Reverse((edges, vertex))) = todo.pop().filter(|_| !unreached.is_empty()) {
+            for &(next, _) in self.forward.of(vertex) {
+                if self.rank[next as usize] <= limit && seen.insert(next) {
+                    unreached.remove(&next);
+                    todo.push(step(edges, next));
+                }
+            }
         }
         to.iter().map(|event| seen.contains(&event.0)).collect()
     }
