@@ -76,6 +76,9 @@ doubts! {
     UnknownStart = "unknown-start",
         "The recording does not say how a key began.",
         answer: "the model option `initial` states it";
+    UnrecognizedFile = "unrecognized-file",
+        "The command has written a file of an unknown format among its histories, and no check has read it.",
+        answer: "map its fields with `causet init --from FILE`, or skip it with `--ignore`";
 
     // Questions about traces.
     UnmeasuredEntry = "unmeasured-entry",
@@ -84,6 +87,20 @@ doubts! {
     PossibleIds = "possible-ids",
         "Names that differ only in a part may be one route with ids, or several routes.",
         answer: "their names may differ only in ids; record `http.route`, or list `routes` under [spans] in causet.toml";
+
+    // Questions about races.
+    PresumedRollback = "presumed-rollback",
+        "Writes before an error or a retry have no recorded commit or rollback, and are part of a race if they were committed.",
+        answer: "record commits and rollbacks (`causet explain recording-races`)";
+    LongRequest = "long-request",
+        "A request still writes more than 1,000 accesses after one that another request competed for. The search does not relate them.",
+        answer: "let the request work on fewer rows, or record each of its items as a request";
+    UndecidedPair = "undecided-pair",
+        "A pair of requests has no verdict and may have a race, although other pairs decide its routes.",
+        answer: "the report has the reason for each pair; `--inconclusive pass` accepts them";
+    UnheldSteps = "unheld-steps",
+        "A request has so many writes that it was held only in the first and last rounds of its loops.",
+        answer: "let the test give that request fewer rows; `--inconclusive pass` accepts the other rounds";
 
     // Limits of histories.
     Sampled = "sampled", "The traces are sampled, and a pass covers the operations that were kept.";

@@ -88,6 +88,7 @@ impl Tally {
             unparsed_writes: self.unparsed_writes,
             unparsed: unparsed.into_iter().take(MAX_NAMED).collect(),
             is_sampled: requests.iter().any(|request| request.is_sampled),
+            ..RaceCoverage::default()
         }
     }
 }

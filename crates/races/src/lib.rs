@@ -30,6 +30,7 @@ mod harm;
 mod hint;
 mod order;
 mod predict;
+mod questions;
 mod record;
 mod remedy;
 mod request;
@@ -78,14 +79,27 @@ impl RaceSearch<'_> {
         aliases::join_tables(&mut requests);
 
         let conflicts = Conflicts::new(&requests, clocks.order(self.clock_uncertainty), self);
-        let mut findings = Findings::default();
-        for find in shapes::ALL {
-            find(&conflicts, &mut findings);
-        }
+        let mut findings = cycles(&conflicts);
         if self.predicts {
             predict::find(&conflicts, &mut findings);
         }
+        let races = findings.ranked();
+        let mut coverage = RaceCoverage { too_long: questions::too_long(&conflicts), ..tally.coverage(&requests) };
 
-        FoundRaces { races: findings.ranked(), coverage: tally.coverage(&requests) }
+        if coverage.writes_presumed_rolled_back > 0 {
+            drop(conflicts);
+            questions::commit_presumed_rollbacks(&mut requests);
+            let conflicts = Conflicts::new(&requests, clocks.order(self.clock_uncertainty), self);
+            coverage.racing_if_committed = questions::further_objects(&races, cycles(&conflicts).ranked());
+        }
+        FoundRaces { races, coverage }
     }
+}
+
+fn cycles<'a>(conflicts: &Conflicts<'a>) -> Findings<'a> {
+    let mut findings = Findings::default();
+    for find in shapes::ALL {
+        find(conflicts, &mut findings);
+    }
+    findings
 }

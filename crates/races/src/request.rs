@@ -45,6 +45,8 @@ pub(crate) struct Request {
     /// Whether it is only a statement without a parent, as those of fixtures are. It can still be the rival of a request.
     pub is_lone_statement: bool,
     pub is_sampled: bool,
+    /// Whether the database says that it has aborted one of its transactions.
+    pub has_serialization_failure: bool,
     pub has_failed: bool,
 }
 
@@ -174,6 +176,8 @@ pub(crate) struct Access {
     pub has_rows: Option<bool>,
     /// Numbers the transactions of the request. Where their ends are not recorded, all have one number.
     pub transaction: u32,
+    /// Whether the begin of that transaction is recorded.
+    pub is_in_transaction: bool,
     pub isolation: SqlIsolation,
     pub fate: Fate,
     pub refusal: Option<Refusal>,

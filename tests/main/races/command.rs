@@ -43,6 +43,15 @@ fn certainty_decides_the_exit_code() {
 }
 
 #[test]
+fn a_serialization_failure_shows_a_rollback_that_has_no_span() {
+    let desk = Desk::new();
+    for recording in ["oscar/more-signup-serializable", "flaskbb/two-replies-serializable"] {
+        desk.copy(format!("testdata/races/{recording}.otlp.zst"), "spans");
+        desk.run("races spans").exits(0).says("taken as rolled back");
+    }
+}
+
+#[test]
 fn an_accepted_race_does_not_count_and_outlives_runs_without_it() {
     let project = project();
     project.write("causet.toml", "[races]\n");

@@ -1,7 +1,7 @@
 //! The schedules in `testdata/races/schedules.txt`, which describes its syntax.
 
 use super::{Span, search};
-use causet_report::outcome::Race;
+use causet_report::outcome::{Answer, Coverage, Doubt, Race, Report};
 use std::collections::BTreeSet;
 
 fn spans(lines: &[&str]) -> Vec<Span> {
@@ -160,4 +160,48 @@ fn the_remedy_is_no_lock_that_the_code_has() {
             "{lines:?}: {races:#?}"
         );
     }
+}
+
+/// The verdict on some spans, with its open questions.
+fn verdict(spans: &[Span]) -> (Option<Answer>, Vec<Doubt>) {
+    let (races, coverage) = search(&[spans], None);
+    let mut report = Report::new("races");
+    report.set_races(races, coverage);
+
+    let omissions = report.gate.iter().flat_map(|gate| &gate.coverage).flat_map(Coverage::omissions);
+    (report.answer(), omissions.filter_map(|omission| omission.doubt).collect())
+}
+
+#[test]
+fn a_presumed_rollback_is_unknown_only_if_a_commit_makes_a_race() {
+    let failure = "B: INSERT INTO log (n) VALUES (1) -> error";
+    let (read, write) = ("AB: SELECT n FROM t WHERE id = 1", "AB: UPDATE t SET n = # WHERE id = 1");
+    let of_own_rows = ["AB: SELECT n FROM t WHERE id = #", "AB: UPDATE t SET n = 7 WHERE id = #", failure];
+
+    for (lines, answer, doubts) in [
+        (&[read, write, failure][..], Answer::Unknown, vec![Doubt::PresumedRollback]),
+        (&of_own_rows, Answer::Holds, vec![]),
+        (&["B: BEGIN", read, write, failure], Answer::Holds, vec![]),
+    ] {
+        // That attribute shows a driver that begins no transaction by itself.
+        let mut all = spans(lines);
+        all.iter_mut().for_each(|span| span.attributes.retain(|(key, _)| *key != "db.postgresql.values"));
+
+        assert_eq!(search(&[&all], None).1.writes_presumed_rolled_back, 1, "{lines:?}");
+        assert_eq!(verdict(&all), (Some(answer), doubts), "{lines:?}");
+    }
+}
+
+#[test]
+fn a_long_request_is_unknown_only_if_a_distant_read_is_contested() {
+    let with_gap = |gap: usize, rival: &'static str| {
+        let between = vec!["A: SELECT name FROM u WHERE id = 5"; gap];
+        let start = ["A: SELECT n FROM t WHERE id = 1", rival];
+        verdict(&spans(&[&start[..], &between, &["A: UPDATE t SET n = 1 WHERE id = 1"]].concat()))
+    };
+    let (same_row, other_row) = ("B: UPDATE t SET n = 2 WHERE id = 1", "B: UPDATE t SET n = 2 WHERE id = 2");
+
+    assert_eq!(with_gap(999, same_row), (Some(Answer::Violated), vec![]));
+    assert_eq!(with_gap(1_000, same_row), (Some(Answer::Unknown), vec![Doubt::LongRequest]));
+    assert_eq!(with_gap(1_000, other_row), (Some(Answer::Holds), vec![]));
 }

@@ -105,6 +105,7 @@ impl<'a> AccessReader<'a> {
             horizon,
             earliest_horizon: access.earliest_horizon,
             visible_by: access.visible_by,
+            is_in_transaction: access.is_in_transaction,
             refusal: execution.refusal,
             is_effective: execution.refusal.is_none(),
             has_rows,

@@ -74,6 +74,10 @@ impl Attributes {
         })
     }
 
+    pub(super) fn is_serialization_failure(&self, span: StoredSpan<'_>) -> bool {
+        span.has_failed() && self.databases.is_serialization_failure(span, &self.failures.reason(span))
+    }
+
     pub(super) fn is_get(&self, span: StoredSpan<'_>) -> bool {
         self.method.text(span).is_some_and(|method| method == "GET")
     }

@@ -121,6 +121,7 @@ impl<'a> Reader<'a> {
             chose_schema: work.chose_schema,
             is_lone_statement: work.is_outside_request,
             is_sampled: self.is_sample,
+            has_serialization_failure: spans.iter().any(|span| self.attributes.is_serialization_failure(*span)),
             has_failed: http.map_or(head.is_some_and(StoredSpan::has_failed), |http| http.status >= 500),
         })
     }

@@ -312,6 +312,12 @@ pub struct RaceCoverage {
     pub writes_without_request: u64,
     /// Writes without a recorded commit that an error or a retry followed.
     pub writes_presumed_rolled_back: u64,
+    /// The objects with a further race if those writes were committed.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub racing_if_committed: Vec<String>,
+    /// The routes of requests that are too long for the search to relate a contested access to their last write.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub too_long: Vec<String>,
     /// Statements that could not be parsed.
     pub unparsed_statements: u64,
     /// Those of them that may write.

@@ -3,8 +3,8 @@
 //! Each race that counts is also an [`Expectation`] of the gate, so that the baseline and suppressions treat it as one.
 
 use super::{
-    Answer, Certainty, Coverage, Expectation, ExpectationKind, Judge, OmissionEffect, Race, RaceCoverage, Report,
-    UnexaminedStatement, Warning, fingerprint,
+    Answer, Certainty, Coverage, Doubt, Expectation, ExpectationKind, Judge, OmissionEffect, Race, RaceCoverage,
+    Report, UnexaminedStatement, Warning, fingerprint,
 };
 use crate::units::{counted, show_count as count};
 use std::collections::BTreeSet;
@@ -95,6 +95,13 @@ impl RaceCoverage {
         if self.is_sampled {
             let reason = "the traces are sampled";
             coverage.doubt(reason, format!("{reason}, and a race only shows if all its requests were kept"));
+        }
+        if !self.racing_if_committed.is_empty() {
+            let objects = self.racing_if_committed.join(", ");
+            coverage.ask(Doubt::PresumedRollback, 0, &format!("a race on {objects} unless writes were rolled back"));
+        }
+        if let Some(route) = self.too_long.first() {
+            coverage.ask(Doubt::LongRequest, 0, &format!("{route} has too many statements"));
         }
 
         coverage.name(self.writes_without_request, "write", "outside of any request");

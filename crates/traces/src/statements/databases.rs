@@ -127,6 +127,12 @@ impl Databases {
         matches!(code, "40P01" | "1213") || message.to_ascii_lowercase().contains("deadlock")
     }
 
+    /// Whether the database aborted a transaction to keep its isolation level: SQLSTATE 40001.
+    pub fn is_serialization_failure(&self, span: StoredSpan<'_>, message: &str) -> bool {
+        let code = span.store().text(text(span, &self.codes).unwrap_or(Sym::EMPTY));
+        code == "40001" || message.to_ascii_lowercase().contains("could not serialize access")
+    }
+
     /// Whether the statements of a span's system are commands with keys.
     pub fn is_key_value_store(&self, span: StoredSpan<'_>) -> bool {
         text(span, &self.systems).is_some_and(|system| KEY_VALUE_STORES.contains(&span.store().text(system)))
