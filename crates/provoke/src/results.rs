@@ -67,6 +67,7 @@ impl Describer<'_> {
         tried.pair.schedules = trial.schedules;
         tried.pair.masks = specification.map(|specification| specification.describe_masks()).unwrap_or_default();
         tried.noise = noise;
+        tried.has_unheld_steps = trial.has_unheld_steps && tried.pair.outcome == PairOutcome::Serializable;
         tried
     }
 
@@ -205,7 +206,14 @@ impl Describer<'_> {
     fn with_routes(&self, pair: ProvokedPair) -> TriedPair {
         let writers = [&self.first, &self.second].into_iter().filter(|party| party.has_written);
         let routes = writers.map(|party| route_of(&party.name)).collect();
-        TriedPair { pair, routes, noise: Vec::new(), released_forms: Vec::new(), spends: false }
+        TriedPair {
+            pair,
+            routes,
+            noise: Vec::new(),
+            has_unheld_steps: false,
+            released_forms: Vec::new(),
+            spends: false,
+        }
     }
 
     /// The race as 0.1.4 may have reported it: without operations, and with the harm of an earlier schedule.

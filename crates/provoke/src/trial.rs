@@ -90,6 +90,8 @@ pub(crate) struct Trial {
     pub has_extra_writes: bool,
     /// Whether a schedule had harm, and both of its requests got past a check that stops one of them in a serial order.
     pub has_harm_past_check: bool,
+    /// Whether a request has steps for which the stage has no schedule.
+    pub has_unheld_steps: bool,
     /// See [`Specification::is_second_idle`].
     pub is_second_idle: bool,
     /// If not, noise makes the pair unstable, so that the search first looks for a job that explains it.
@@ -114,6 +116,7 @@ impl Trial {
             harmed: BTreeSet::new(),
             has_extra_writes: false,
             has_harm_past_check: false,
+            has_unheld_steps: false,
             is_second_idle: false,
             omits_noise: true,
             began: Instant::now(),
@@ -143,6 +146,8 @@ impl Trial {
         self.run_other_orders(stage)?;
         if !stage.is_exact() {
             self.points = self.steps.values().map(|steps| last_step(steps).unsigned_abs()).sum();
+            let of_roles = self.roles().iter().filter_map(|role| self.steps.get(role));
+            self.has_unheld_steps = of_roles.map(last_step).sum::<i64>() > self.all_schedules(stage).len() as i64;
         }
 
         let mut suspects = Vec::new();

@@ -3,7 +3,7 @@
 use crate::names::without_secrets;
 use causet_checkers::order::Sort;
 use causet_report::outcome::{
-    Answer, Coverage, Expectation, ExpectationKind, Judge, OmissionEffect, PairOutcome, ProvokedPair, Report,
+    Answer, Coverage, Doubt, Expectation, ExpectationKind, Judge, OmissionEffect, PairOutcome, ProvokedPair, Report,
     RowDifferenceKind, Severity, SpanRef, Warning,
 };
 use causet_report::units::counted;
@@ -18,6 +18,8 @@ pub struct TriedPair {
     pub(crate) routes: BTreeSet<String>,
     /// The tables and columns that were omitted.
     pub(crate) noise: Vec<String>,
+    /// Whether it is serializable only as far as it was held, since a request has too many steps.
+    pub(crate) has_unheld_steps: bool,
     pub(crate) released_forms: Vec<Expectation>,
     /// Whether the write that relies on the check of its race changes or deletes something, instead of inserting a row.
     pub(crate) spends: bool,
@@ -153,12 +155,72 @@ fn coverage(routes: &BTreeMap<&str, PairOutcome>, pairs: &[TriedPair]) -> Covera
     }
 
     let of_decided = pairs.iter().filter(|tried| tried.routes.iter().all(|route| is_decided(routes[route.as_str()])));
-    coverage.name(of_decided.filter(|tried| !is_decided(tried.pair.outcome)).count() as u64, "pair", "undecided");
+    let (settled, open): (Vec<&TriedPair>, Vec<&TriedPair>) =
+        of_decided.filter(|tried| !is_decided(tried.pair.outcome)).partition(|tried| is_needless_repeat(tried, pairs));
+    coverage.name(settled.len() as u64, "pair", "undecided, but decided in another trial");
+    if !open.is_empty() {
+        coverage.ask(Doubt::UndecidedPair, 0, &format!("{} undecided", counted(open.len() as u64, "pair")));
+    }
 
+    let long = pairs.iter().filter(|tried| tried.has_unheld_steps).count();
+    if long > 0 {
+        coverage.ask(Doubt::UnheldSteps, 0, &format!("{} held at only some writes", counted(long as u64, "pair")));
+    }
+
+    // No serial order says what these should be, so no run could show that they are wrong.
     let decided_pairs = pairs.iter().filter(|tried| is_decided(tried.pair.outcome));
     let noise: BTreeSet<&str> = decided_pairs.flat_map(|tried| &tried.noise).map(String::as_str).collect();
     if !noise.is_empty() {
         coverage.note(format!("too noisy to compare: {}", Vec::from_iter(noise).join(", ")), OmissionEffect::Named);
     }
     coverage
+}
+
+/// Whether another trial has decided this route with itself. An unstable trial has seen something that the other has not.
+fn is_needless_repeat(tried: &TriedPair, pairs: &[TriedPair]) -> bool {
+    let decides =
+        |other: &TriedPair| other.pair.is_twice && other.routes == tried.routes && is_decided(other.pair.outcome);
+    tried.pair.is_twice && tried.pair.outcome != PairOutcome::Unstable && pairs.iter().any(decides)
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use PairOutcome::{NotRepeatable, NotTried, Serializable, Unstable};
+
+    fn tried(routes: &[&str], outcome: PairOutcome) -> TriedPair {
+        TriedPair {
+            pair: ProvokedPair { is_twice: routes.len() == 1, outcome, ..ProvokedPair::default() },
+            routes: routes.iter().map(ToString::to_string).collect(),
+            noise: Vec::new(),
+            has_unheld_steps: false,
+            released_forms: Vec::new(),
+            spends: false,
+        }
+    }
+
+    /// Whether a run passes with this pair beside two decided routes, and its open questions.
+    fn beside_decided(pair: TriedPair) -> (bool, Vec<Doubt>) {
+        let pairs = [tried(&["buy"], Serializable), tried(&["sell"], Serializable), pair];
+        let coverage = coverage(&outcomes_of_routes(&pairs), &pairs);
+        (coverage.is_sufficient(), coverage.omissions().iter().filter_map(|omission| omission.doubt).collect())
+    }
+
+    #[test]
+    fn an_undecided_pair_withholds_the_pass_unless_it_only_repeats_a_decided_one() {
+        let (passes, is_open) = ((true, vec![]), (false, vec![Doubt::UndecidedPair]));
+        assert_eq!(beside_decided(tried(&["buy", "sell"], Serializable)), passes);
+        assert_eq!(beside_decided(tried(&["buy"], NotRepeatable)), passes);
+        assert_eq!(beside_decided(tried(&["buy"], Unstable)), is_open);
+        for outcome in [Unstable, NotRepeatable, NotTried] {
+            assert_eq!(beside_decided(tried(&["buy", "sell"], outcome)), is_open);
+        }
+    }
+
+    #[test]
+    fn unheld_steps_withhold_the_pass_and_noise_does_not() {
+        let mixed = || tried(&["buy", "sell"], Serializable);
+        assert_eq!(beside_decided(TriedPair { has_unheld_steps: true, ..mixed() }), (false, vec![Doubt::UnheldSteps]));
+        assert_eq!(beside_decided(TriedPair { noise: vec!["item.text".to_owned()], ..mixed() }), (true, vec![]));
+    }
 }
