@@ -174,18 +174,22 @@ fn a_failed_assertion_of_a_command_that_succeeds_is_only_named() {
 }
 
 #[test]
-fn the_last_line_of_a_pass_names_the_fresh_histories_that_were_not_checked() {
-    for (script, last_words) in [
-        ("printf 'who,what\\nann,put\\n' > histories/kv.csv", "not checked (histories/kv.csv)"),
-        // These hold both alone and as one run, so nothing is left out.
-        ("cp fresh histories/ann; sed s/ann/bob/ fresh > histories/bob", "checks decided"),
-    ] {
-        for other in ["./send good", &records("fresh")] {
-            let ran = gate_script(&project(), &[], &format!("mkdir histories; {script}; {other}")).exits(0);
-            let verdict = ran.text.lines().rfind(|line| line.starts_with('✓')).unwrap();
-            assert!(verdict.contains(last_words), "{}", ran.text);
-        }
+fn an_unrecognized_file_is_unknown_if_it_is_fresh_and_not_ignored() {
+    let table = "mkdir -p histories; printf 'who,what\\nann,put\\n' > histories/kv.csv";
+    for other in ["./send good", &records("fresh")] {
+        let (folder, script) = (&project(), &format!("{table}; {other}"));
+        gate_script(folder, &[], script).exits(3).says("histories/kv.csv not checked (unrecognized-file)");
+        gate_script(folder, &["--ignore", "kv.csv"], script).exits(0).omits("not checked");
+        gate_script(folder, &[], other).exits(0).says("not checked (histories/kv.csv)");
     }
+}
+
+#[test]
+fn fresh_files_of_two_clients_are_all_checked_if_they_hold_alone_and_together() {
+    let script = "mkdir histories; cp fresh histories/ann; sed s/ann/bob/ fresh > histories/bob";
+    let ran = gate_script(&project(), &[], script).exits(0);
+    let verdict = ran.text.lines().rfind(|line| line.starts_with('✓')).unwrap();
+    assert_eq!(verdict, "✓ holds: 2 checks decided on 6 operations; no traces, which are optional", "{}", ran.text);
 }
 
 #[test]
@@ -393,7 +397,8 @@ fn old_histories_beside_spans_are_named_or_rejected() {
 #[test]
 fn other_files_are_only_named_without_a_configuration() {
     let folder = &project();
-    let others = "mkdir -p histories; echo notes > histories/a.txt; cp good histories/spans.json";
+    folder.write("histories/a.txt", "notes\n");
+    let others = "cp good histories/spans.json";
     for (more, code) in [("true", 4), ("./send good", 0), (&records("fresh"), 0), (&records("stale"), 1)] {
         gate_script(folder, &[], &format!("{others}; {more}"))
             .exits(code)
@@ -404,5 +409,5 @@ fn other_files_are_only_named_without_a_configuration() {
     gate_script(folder, &[], "./send good; : > histories/kv.jsonl").exits(4);
 
     folder.run("init").exits(0);
-    gate_script(folder, &[], &format!("{others}; {}", records("fresh"))).exits(2);
+    gate_script(folder, &[], &format!("echo notes > histories/a.txt; {others}; {}", records("fresh"))).exits(2);
 }

@@ -37,16 +37,36 @@ pub fn existing(paths: &[String], ignore: &IgnoreRules) -> Vec<InputPlace> {
     places
 }
 
-/// Whether a file is in a format of histories, has spans with operations, or is too corrupt to tell.
-pub fn may_be_history(path: &Path, context: &Context) -> bool {
-    let is_intact = Source::open(path).is_ok_and(|mut source| source.peek(HEAD).is_ok() && source.damage().is_none());
-    if !is_intact {
-        return true;
-    }
+/// What a check would find in a file.
+#[derive(Clone, Copy, PartialEq, Eq)]
+pub enum FileContent {
+    /// It is in a format of histories, has spans with operations, or is too corrupt to tell.
+    History,
+    /// Spans without operations.
+    Traces,
+    /// It has no known format, so only a mapping could tell.
+    Unrecognized,
+}
 
-    let data = crate::read(&Inputs::new([path.to_string_lossy()]), context);
-    let mut formats = data.inputs.iter().filter_map(|input| causet_formats::by_id(&input.format));
-    formats.any(|format| !format.has_traces()) || !crate::check::why::operations_of(&data.spans, &[]).is_empty()
+impl FileContent {
+    /// Reads the file.
+    pub fn of(path: &Path, context: &Context) -> Self {
+        let is_intact =
+            Source::open(path).is_ok_and(|mut source| source.peek(HEAD).is_ok() && source.damage().is_none());
+        if !is_intact {
+            return Self::History;
+        }
+
+        let data = crate::read(&Inputs::new([path.to_string_lossy()]), context);
+        let mut formats = data.inputs.iter().filter_map(|input| causet_formats::by_id(&input.format)).peekable();
+        if formats.peek().is_none() {
+            return Self::Unrecognized;
+        }
+
+        let has_operations = formats.any(|format| !format.has_traces())
+            || !crate::check::why::operations_of(&data.spans, &[]).is_empty();
+        if has_operations { Self::History } else { Self::Traces }
+    }
 }
 
 /// Where an input of traces has operations, which a gate must check.

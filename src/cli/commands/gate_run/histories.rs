@@ -5,8 +5,9 @@
 
 use causet_formats::input::{self, HIDDEN, InputPlace};
 use causet_pipeline::plan::Plan;
-use causet_pipeline::{Context, Inputs, presence};
-use causet_report::outcome::{Coverage, Gate, Judge};
+use causet_pipeline::presence::{self, FileContent};
+use causet_pipeline::{Context, Inputs};
+use causet_report::outcome::{Coverage, Doubt, Gate, Judge};
 use std::collections::{BTreeMap, BTreeSet};
 use std::fs;
 use std::path::{Path, PathBuf};
@@ -80,7 +81,8 @@ impl HistoryFiles {
     fn hidden_histories(&self, earlier: &Self, context: &Context) -> Vec<String> {
         let fresh = self.hidden.iter().filter(|(path, version)| earlier.hidden.get(*path) != Some(version));
         let unread = fresh.map(|(path, _)| path).filter(|path| !self.inputs.contains_key(*path));
-        unread.filter(|path| presence::may_be_history(path, context)).map(|path| path.display().to_string()).collect()
+        let histories = unread.filter(|path| FileContent::of(path, context) == FileContent::History);
+        histories.map(|path| path.display().to_string()).collect()
     }
 
     pub(super) fn is_empty(&self) -> bool {
@@ -93,15 +95,20 @@ impl HistoryFiles {
 
         // Without a configuration, nobody has said that the directory is for histories.
         let is_configured = plan.loaded.path != Path::new(Gate::DEFAULTS);
+        let mut unrecognized = BTreeSet::new();
         if !is_configured {
             let others = self.inputs.extract_if(.., |path, version| {
+                let is_fresh = earlier.inputs.get(path) != Some(version);
                 // An empty file that the command wrote may be a history without operations.
-                let is_empty = version.as_ref().is_some_and(|version| version.bytes == 0);
-                if is_empty {
-                    earlier.inputs.get(path) == Some(version)
-                } else {
-                    !presence::may_be_history(path, context)
+                if version.as_ref().is_some_and(|version| version.bytes == 0) {
+                    return !is_fresh;
                 }
+
+                let content = FileContent::of(path, context);
+                if is_fresh && content == FileContent::Unrecognized {
+                    unrecognized.insert(path.clone());
+                }
+                content != FileContent::History
             });
             plan.command.other_files = others.map(|(path, _)| path).collect();
         }
@@ -111,10 +118,15 @@ impl HistoryFiles {
         let has_history = self.inputs.len() > leftovers.len() || !plan.command.asserted.is_empty();
 
         let mut coverage = Coverage::given(Judge::Inputs, 0);
-        let others = Vec::from_iter(plan.command.other_files.iter().map(|path| path.display().to_string()));
-        if !others.is_empty() {
-            context.note("if an unrecognized file is a history with custom field names, run `causet init --from FILE`");
+        if let Some(first) = unrecognized.first() {
+            let more =
+                if unrecognized.len() > 1 { format!(" and {} more", unrecognized.len() - 1) } else { String::new() };
+            coverage.ask(Doubt::UnrecognizedFile, 0, &format!("{}{more} not checked", first.display()));
         }
+
+        // An old file would not count in any format, and neither would spans without operations.
+        let others = plan.command.other_files.iter().filter(|path| !unrecognized.contains(*path));
+        let others = Vec::from_iter(others.map(|path| path.display().to_string()));
         coverage.list(&others, "file", "not recognized as a history, and not checked");
         for path in hidden {
             let detail = format!("{path} is hidden, so no check has read it; rename it, or skip it with `--ignore`");
