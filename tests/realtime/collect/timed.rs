@@ -3,7 +3,7 @@
 use super::live::operations;
 use super::{Collector, PROTOBUF};
 use crate::kit::verdicts::{Facts, assert_kept};
-use crate::kit::{Desk, attributes, causet, otlp_line};
+use crate::kit::{CLIENT, Desk, MS, SERVER, Sketch, attributes, causet, otlp_line};
 use serde_json::json;
 use std::io::read_to_string;
 use std::process::Stdio;
@@ -136,6 +136,28 @@ fn the_last_spans_of_a_killed_server_are_a_loss_in_the_live_check_too() {
 }
 
 #[test]
+fn a_missing_parent_is_unknown_unless_a_later_export_has_it() {
+    let operation = |id: u64, function: &str, side| {
+        let span = Sketch::new(id, "call", id * 10 * MS + 1, id * 10 * MS + 5 * MS + 3).of("client", CLIENT);
+        span.with("causet.op.f", function).with(side, 1)
+    };
+    let [write, read, last] =
+        [(1, "write", "causet.op.input"), (2, "read", "causet.op.output"), (3, "read", "causet.op.output")]
+            .map(|(id, function, side)| operation(id, function, side));
+    let answer = Sketch::new(4, "serve", 31 * MS + 1, 32 * MS + 3).of("store", SERVER).below(&last);
+    let exports = [write, read, answer, last].map(|span| span.line().into_bytes());
+
+    for delay in ["100ms", "1h"] {
+        for (sent, code) in [(3, 3), (4, 0)] {
+            let options = format!("--max-delay {delay} --model register");
+            let ending = timed(&options, || None, "content-type: application/json\r\n", &exports[..sent]);
+            assert_eq!((ending.code, ending.printed.contains("is missing")), (code, code == 3), "{}", ending.printed);
+            assert!(code == 3 || !ending.printed.contains("missing parents"), "{}", ending.printed);
+        }
+    }
+}
+
+#[test]
 fn the_exit_code_is_that_of_the_last_line_unless_a_flag_accepts_it() {
     let requests = |run| runs().into_iter().find(|(name, _)| *name == run).unwrap().1;
     for (model, requests, code, flag) in [
@@ -168,6 +190,10 @@ fn the_baseline_and_the_suppressions_of_the_gate_apply() {
     expect(1);
 
     desk.write("causet.toml", format!("{configuration}[[suppress]]\nrule = 'linearizable'\nreason = 'known'\n"));
+    expect(0);
+
+    // The flags name the check, so the file needs none.
+    desk.write("causet.toml", "[[suppress]]\nrule = 'linearizable'\nreason = 'known'\n");
     expect(0);
 
     desk.write("causet.toml", configuration);

@@ -67,6 +67,20 @@ pub struct PlannedExpectation {
 impl Plan {
     /// Resolves ids and expressions, and reads the baseline.
     pub fn new(loaded: Loaded) -> Result<Self, Vec<InputError>> {
+        if loaded.asks_for_verdict() {
+            return Self::for_command(loaded);
+        }
+
+        let idle =
+            loaded.error(&(0..0), "nothing to check; add [[check]], [[expect]] or [analyze] (`causet explain gate`)");
+        let mut errors = Self::for_command(loaded).err().unwrap_or_default();
+        errors.push(idle);
+        Err(errors)
+    }
+
+    /// The same for a command that knows what to check, so that the file may have only suppressions.
+    #[doc(hidden)]
+    pub fn for_command(loaded: Loaded) -> Result<Self, Vec<InputError>> {
         let mut errors = globs(&loaded);
         let ignore = valid(ignore_rules(&loaded), &mut errors);
         let rules = valid(rules::rules(&loaded), &mut errors);
@@ -82,10 +96,6 @@ impl Plan {
         let suppressions = valid(suppress::suppressions(&loaded, &names), &mut errors);
         let baseline = valid(read_baseline(&loaded).map_err(|error| vec![error]), &mut errors);
         let config = &loaded.config;
-        if !loaded.asks_for_verdict() {
-            let message = "nothing to check; add [[check]], [[expect]] or [analyze] (`causet explain gate`)";
-            errors.push(loaded.error(&(0..0), message));
-        }
         let fail_on = config.analyze.as_ref().and_then(|analyze| analyze.fail_on);
         let command = CommandHistories::default();
         let plan = Self {

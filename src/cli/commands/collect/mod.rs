@@ -413,10 +413,9 @@ fn lines(errors: &[InputError]) -> String {
     errors.iter().map(ToString::to_string).collect::<Vec<_>>().join("\n")
 }
 
-/// A file with only [collect] gives a gate nothing to do, but is enough here.
+/// A file with only [collect] or suppressions gives a gate nothing to do, but is enough here.
 fn plan(loaded: Option<&Loaded>) -> Result<Option<Plan>, String> {
-    let has_questions = |Loaded { config, .. }: &&Loaded| !config.checks.is_empty() || config.analyze.is_some();
-    loaded.filter(has_questions).cloned().map(Plan::new).transpose().map_err(|errors| lines(&errors))
+    loaded.cloned().map(Plan::for_command).transpose().map_err(|errors| lines(&errors))
 }
 
 /// What to check operations for: from the flags, or else from causet.toml.
