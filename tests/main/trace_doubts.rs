@@ -1,6 +1,6 @@
 //! What may change a verdict on traces is in the exit code.
 
-use crate::kit::{Desk, MS, SERVER, Sketch};
+use crate::kit::{CLIENT, Desk, MS, SERVER, Sketch};
 
 const BASELINE: &str = "causet-baseline.json";
 
@@ -109,5 +109,45 @@ fn a_configuration_from_a_pipe_names_inputs_in_the_working_folder() {
         let mut shell = crate::kit::isolated("sh");
         shell.args(["-c", "cat piped | \"$0\" gate --config /dev/stdin"]).arg(crate::kit::binary());
         assert_eq!(shell.current_dir(&desk).output().unwrap().status.code(), Some(code));
+    }
+}
+
+/// Ten requests that make 40 different calls, one after the other. The check of the permission has this position.
+fn long_handler(position_of_check: usize) -> String {
+    let words =
+        || "acct bill cart deal edge".split(' ').flat_map(|word| ('a'..='h').map(move |end| format!("{word}_{end}")));
+    let mut statements = Vec::from_iter(words().skip(1).map(|table| format!("UPDATE {table} SET n = 1")));
+    statements.insert(position_of_check, "SELECT role FROM permissions".to_owned());
+
+    let mut lines = String::new();
+    for number in 1..=10 {
+        let start = number * 1000 * MS + 7;
+        let request = Sketch::new(100 * number, "POST /order", start, start + 500 * MS).of("shop", SERVER);
+        for (step, text) in (1..).zip(&statements) {
+            let start = start + step * 10 * MS;
+            let call =
+                Sketch::new(100 * number + step, "query", start, start + 3 * MS).of("shop", CLIENT).below(&request);
+            lines += &call.with("db.system", "postgresql").with("db.statement", text.as_str()).line();
+        }
+        lines += &request.line();
+    }
+    lines
+}
+
+#[test]
+fn a_call_that_moves_is_found_however_far() {
+    let desk = Desk::with(&[
+        ("base.jsonl", long_handler(0)),
+        ("causet.toml", "[traces]\ninputs = 'head.jsonl'\n[[expect]]\nthat = 'unbroken()'\n".to_owned()),
+    ]);
+    desk.write("head.jsonl", long_handler(0));
+    desk.run("baseline structure").exits(0);
+    desk.run("diff base.jsonl head.jsonl --fail-on medium").exits(0);
+    desk.run("gate").exits(0);
+
+    for position in [1, 16, 17, 33, 39] {
+        desk.write("head.jsonl", long_handler(position));
+        desk.run("diff base.jsonl head.jsonl --fail-on medium").exits(1).says("permissions`, and no longer after it");
+        desk.run("gate").exits(1);
     }
 }

@@ -223,6 +223,7 @@ fn calls_that_move_to_a_name_that_may_be_an_id_are_unknown() {
     for place in [Place::Request, Place::Call] {
         for (base, head) in [
             (vec![fast("alice", 60)], vec![fast("bob", 60)]),
+            (vec![fast("bob2", 60)], vec![fast("eve7", 60)]),
             (vec![fast("alice", 60), fast("bob", 60)], vec![fast("carol", 60), fast("dave", 60)]),
         ] {
             let desk = desk_with(place, &base, &head);

@@ -7,11 +7,20 @@ use super::number::Number;
 use causet_traces::calls::Operation;
 use causet_traces::ids::templates_of_each_segment;
 use std::collections::BTreeMap;
+use std::iter::repeat;
 
-/// The first segment of a path is taken for a route. One with digits has a form that tells an id from a version or a status.
+const MIN_LETTERS_OF_WORD: usize = 3;
+
+/// The first segment of a path is taken for a route. One with digits has a form that tells an id from a version or a status,
+/// unless it begins with a word, as `bob2` does.
 pub(super) fn possible_routes(name: &str) -> impl Iterator<Item = String> {
     let digits = |text: &str| text.bytes().filter(u8::is_ascii_digit).count();
-    templates_of_each_segment(name).skip(1).filter(move |route| route != name && digits(route) == digits(name))
+    let replaces_word = move |route: &str| {
+        let from_segment = name.bytes().zip(route.bytes().chain(repeat(0))).skip_while(|(own, other)| own == other);
+        from_segment.take_while(|(own, _)| own.is_ascii_alphabetic()).count() >= MIN_LETTERS_OF_WORD
+    };
+    let may_be_route = move |route: &String| route != name && (digits(route) == digits(name) || replaces_word(route));
+    templates_of_each_segment(name).skip(1).filter(may_be_route)
 }
 
 #[derive(Default)]

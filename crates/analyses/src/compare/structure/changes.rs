@@ -232,7 +232,7 @@ impl Comparison<'_> {
                 counts.before.keys().filter(|call| *call != first && base.orders(first, call).before.is_usual())
             {
                 let access = base.calls[second].target.access;
-                if let Some(rise) = self.rise(|handler| handler.orders(first, second).after) {
+                if let Some(rise) = self.rise(|handler| handler.reversing(first, second)) {
                     let are_reads = access == Access::Read && counts.target.access == Access::Read;
                     let severity = if are_reads { Severity::Low } else { Severity::Medium };
                     moves.push((severity, format!("calls `{second}` before `{first}`, and no longer after it"), rise));

@@ -14,7 +14,8 @@ use foldhash::fast::RandomState;
 use indexmap::{IndexMap, IndexSet};
 use std::rc::Rc;
 
-/// A call is ordered against this many different calls after it, which keeps the cost linear.
+/// A call is ordered against this many different calls after it, which keeps the cost linear. In a visit with more
+/// calls, their positions show the order of the distant ones.
 const MAX_ORDERED_CALLS: usize = 16;
 
 /// Whether another span has recorded the same statement.
@@ -87,6 +88,7 @@ enum Observation {
     InFailure,
     Before(usize),
     Parallel(usize),
+    Position(u64),
 }
 
 /// The visits of a handler.
@@ -307,10 +309,16 @@ impl<'a> Counted<'a> {
     }
 
     fn add_calls(&mut self, visit: StoredSpan<'_>, made: &[Made<'_>], clocks: &Resolutions) {
+        let has_distant_calls = made.chunk_by(have_one_name).count() > MAX_ORDERED_CALLS + 1;
         let mut rest = made;
-        for repeated in made.chunk_by(have_one_name) {
+        for (position, repeated) in (0..).zip(made.chunk_by(have_one_name)) {
             let Numbered { text, target, unanswered } = repeated[0].name;
             self.observe(text, Observation::Made { times: repeated.len(), target, unanswered });
+
+            let span = repeated[0].span;
+            if has_distant_calls && span.is_timed() && span.process_id() == visit.process_id() {
+                self.observe(text, Observation::Position(position));
+            }
 
             let pairs = repeated.windows(2).filter_map(|pair| overlaps(visit, pair[0].span, pair[1].span, clocks));
             self.add_order(text, text, pairs.max());
@@ -360,6 +368,7 @@ impl<'a> Counted<'a> {
                     counts.ignored += if is_ignored { visits } else { 0 };
                 }
                 Observation::InFailure => counts.in_failures += visits,
+                Observation::Position(position) => _ = counts.positions.insert(position, visits),
                 Observation::Before(other) => _ = counts.before.insert(texts[other].to_string(), visits),
                 Observation::Parallel(other) => _ = counts.parallel.insert(texts[other].to_string(), visits),
             }

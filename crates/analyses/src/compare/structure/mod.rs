@@ -90,6 +90,8 @@ struct CallCounts {
     before: BTreeMap<String, u64>,
     /// The visits in which they overlapped. In both maps, a repeated call also has an entry for itself.
     parallel: BTreeMap<String, u64>,
+    /// By its position among the different calls of a visit: the visits, of those with too many calls to order all pairs.
+    positions: BTreeMap<u64, u64>,
     /// The failed visits that made it.
     in_failures: u64,
     /// `file:line` of one of these calls.
@@ -193,6 +195,22 @@ impl Handler {
         Orders { before, after, parallel }
     }
 
+    /// The visits that made `second` before `first`, of those that made both, however many calls are between them.
+    fn reversing(&self, first: &str, second: &str) -> Visits {
+        let near = self.orders(first, second).after;
+        if near.all > 0 {
+            return near;
+        }
+
+        let positions = |call: &str| self.calls.get(call).map(|counts| &counts.positions);
+        let Some((first, second)) = positions(first).zip(positions(second)) else { return near };
+        let is_reversed = second.keys().next_back().zip(first.keys().next()).is_some_and(|(last, next)| last < next);
+
+        // At least so many visits made both.
+        let both = first.values().chain(second.values()).sum::<u64>().saturating_sub(self.visits).min(self.visits);
+        if is_reversed { Visits { some: both, all: both } } else { near }
+    }
+
     fn merge(&mut self, other: Self) {
         self.visits += other.visits;
         self.failures += other.failures;
@@ -215,6 +233,7 @@ impl Handler {
             ours.target = ours.target.max(theirs.target);
             ours.unanswered_names.extend(theirs.unanswered_names);
             add_counts(&mut ours.times, theirs.times);
+            add_counts(&mut ours.positions, theirs.positions);
             add_counts(&mut ours.before, theirs.before);
             add_counts(&mut ours.parallel, theirs.parallel);
         }

@@ -360,8 +360,8 @@ impl Fact {
                 return Deviation::of(Visits { some: all - within, all: making.all });
             }
             Self::Order { first, second } => {
-                let orders = handler.orders(first, second);
-                orders.before.is_rare() || Deviation::of(orders.after) == Deviation::Contradiction
+                handler.orders(first, second).before.is_rare()
+                    || Deviation::of(handler.reversing(first, second)) == Deviation::Contradiction
             }
             Self::Parallel { one, other } => {
                 let orders = handler.orders(one, other);
