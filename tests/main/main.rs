@@ -85,6 +85,7 @@ mod simulated_values;
 mod simulation;
 mod specified;
 mod spellings;
+mod split_histories;
 mod stale_leaders;
 mod structure;
 mod tidy;

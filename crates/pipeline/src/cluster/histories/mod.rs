@@ -70,7 +70,13 @@ pub fn check(
         let start =
             models::find(&plan.model).and_then(|model| model.options.iter().find(|option| option.guess.is_some()));
         let may_start_otherwise = parts.iter().any(|part| part.may_start_otherwise);
+        let mut examples = Vec::from_iter(parts.iter().flat_map(|part| &part.examples).cloned());
+        examples.order_by_number(|row| row.call);
         for (mut result, guesses) in merged(parts) {
+            // One part may have only writes, and another only reads that found nothing.
+            if result.awaits_other_parts() && plan.is_tested_by(&examples, &result.property, request) {
+                result.settle();
+            }
             if *has_ties && result.answer == Answer::Holds && result.property == "linearizable" {
                 let keys = Measure { name: PER_KEY, value: result.partitions as i64, unit: "keys" };
                 result.measures = vec![(&keys).into()];

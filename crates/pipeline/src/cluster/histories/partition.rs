@@ -63,6 +63,8 @@ pub(super) struct Checked {
     pub results: Vec<(CheckResult, Vec<SentValue>)>,
     /// Whether the first reads of any violated key suggest an initial value.
     pub may_start_otherwise: bool,
+    /// If a result depends on the other partitions: an operation of each kind. Together they may test what no part does.
+    pub examples: Vec<Row>,
     pub remarks: Vec<Remark>,
     pub unread_fields: Vec<UnreadField>,
     pub errors: Vec<InputError>,
@@ -147,6 +149,8 @@ impl Gathered {
         let violated: Vec<&Violation> = report.results.iter().flat_map(|result| &result.counterexamples).collect();
         let may_start_otherwise =
             program.is_none() && !violated.is_empty() && !self.initial_values(plan, &options, &violated)?.is_empty();
+        let is_open = report.results.iter().any(CheckResult::awaits_other_parts);
+        let examples = if is_open { rows::one_of_each_kind(&self.rows) } else { Vec::new() };
         let mut results = Vec::new();
         for mut result in report.results {
             let first = result.counterexamples.first().filter(|_| plan.guess.is_none() && program.is_none());
@@ -158,6 +162,7 @@ impl Gathered {
             rows: self.rows.len() as u64,
             results,
             may_start_otherwise,
+            examples,
             remarks: report.remarks,
             unread_fields: report.unread_fields,
             errors: report.errors,
@@ -196,6 +201,13 @@ impl Gathered {
 }
 
 impl Plan {
+    /// Whether some of its operations are enough to test a property.
+    pub(super) fn is_tested_by(&self, rows: &[Row], property: &str, request: &CheckOptions) -> bool {
+        let Ok(history) = self.history(rows) else { return false };
+        let query = Query { model: Some(&self.model), options: &request.model_options, ..Query::default() };
+        prepare(&history, &query).is_ok_and(|prepared| prepared.open_question(property).is_none())
+    }
+
     fn history(&self, rows: &[Row]) -> Result<History, String> {
         let history = rows::history(rows, &self.preamble)?;
         Ok(renamed(&history, Some(&self.model)).map_or(history, |(renamed, _)| renamed))

@@ -4,6 +4,7 @@ use crate::cluster::to_block;
 use causet_checkers::history::{Complete, Completion, Float, History, HistoryBuilder, OPEN, Status, Value};
 use causet_report::statistics::mixed;
 use serde::{Deserialize, Serialize};
+use std::collections::BTreeSet;
 
 /// A [`Value`], which has no serialization of its own. Unlike JSON, this keeps every value apart.
 #[derive(Clone, Debug, Serialize, Deserialize)]
@@ -128,6 +129,24 @@ impl Row {
             Ending::Info => Completion::Info,
         }
     }
+}
+
+/// The first operation of each kind that decides whether a history tests anything: by function, by outcome, by whether it has
+/// values or several steps, and by whether it is of the first process.
+pub(super) fn one_of_each_kind(rows: &[Row]) -> Vec<Row> {
+    let form = |value: &SentValue| match value {
+        SentValue::Nil => 0,
+        SentValue::Bool(false) => 1,
+        SentValue::List(steps) if steps.len() > 1 => 2,
+        _ => 3,
+    };
+
+    let mut kinds = BTreeSet::new();
+    let firsts = rows.iter().filter(|&row| {
+        let output = if let Ending::Ok(output) = &row.ending { Some(form(output)) } else { None };
+        kinds.insert((&row.function, row.has_failed(), form(&row.input), output, row.process == rows[0].process))
+    });
+    firsts.cloned().collect()
 }
 
 /// What a history says beside its operations.
