@@ -141,3 +141,20 @@ fn a_simulation_that_tests_nothing_is_unknown() {
     desk.run("simulate raft --ops 1 --clients 1 --faults none --seeds 1..3").exits(3).says("nothing-tested");
     desk.run("simulate raft --ops 3 --keys 1 --faults none --seeds 1..20").exits(0);
 }
+
+#[test]
+fn unchecked_results_pass_only_if_they_are_constant_or_the_user_accepts_them() {
+    let history = |results: [&str; 2]| {
+        let line = |at: usize, rest: String| format!(r#"{{"process":"a",{rest},"call":{at}0,"return":{at}5}}"#) + "\n";
+        let enqueue = |at: usize| line(at, format!(r#""f":"enqueue","input":{at},"output":"{}""#, results[at - 1]));
+        enqueue(1) + &enqueue(2) + &line(3, r#""f":"dequeue","output":1"#.to_owned())
+    };
+    let desk =
+        Desk::with(&[("same.jsonl", history(["taken", "taken"])), ("varied.jsonl", history(["taken", "parked"]))]);
+
+    for (arguments, code) in
+        [("same.jsonl", 0), ("varied.jsonl", 3), ("varied.jsonl --model-option results=unchecked", 0)]
+    {
+        desk.run(&format!("check --model fifo-queue {arguments}")).exits(code);
+    }
+}
