@@ -398,6 +398,28 @@ fn a_commit_is_held_however_its_transaction_is_written() {
 }
 
 #[test]
+fn a_loop_that_is_not_held_in_each_round_gives_no_pass() {
+    let Some(database) = Database::postgres() else { return };
+    database.connect().run("CREATE TABLE item AS SELECT id, 0 AS n FROM generate_series(1, 70) id");
+    database.connect().run("ALTER TABLE item ADD PRIMARY KEY (id)");
+    let application = Application::start(&database, Workers::Many, |sql, request, _| {
+        let rounds = match &*request.line {
+            "POST /few" => 2,
+            "POST /many" => 70,
+            _ => return Ok(Reply::Status(404)),
+        };
+        let update = |id: u32| sql.rows(&format!("UPDATE item SET n = n + 1 WHERE id = {id}")).map(drop);
+        (1..=rounds).try_for_each(update).and(OK).or(CONFLICT)
+    });
+
+    for (line, code, text) in [("POST /few", 0, "1 route decided"), ("POST /many", 3, "unheld-steps")] {
+        let recorder = Recorder::start(&mut database.provoke(&application));
+        recorder.send(line, "");
+        recorder.finish().expect(code, text);
+    }
+}
+
+#[test]
 fn one_worker_gives_no_pass() {
     let Some(database) = Database::postgres() else { return };
     let application = start(&database, Workers::One, &["counter_racy"]);
