@@ -61,6 +61,9 @@ doubts! {
     UnreadField = "unread-field",
         "Nothing reads a field, which may be a part of the key, a condition or an outcome.",
         answer: "map the field in causet.toml, or list it in `ignore` (`--ignore-field`)";
+    NumberOrText = "number-or-text",
+        "Spans spell a number in several ways, such as 1.1 and 1.10, which may be one value or different strings.",
+        answer: "record strings as JSON text, with their quotes, and numbers as native attributes";
     SplitTransactions = "split-transactions",
         "The level is defined for single operations, so it does not see whether a transaction is atomic.",
         answer: "name a level for transactions, such as `transactional-causal` or `serializable`";

@@ -101,7 +101,8 @@ const GOOD: [&str; 26] = [
     "[extract]\nrule-sets = [\"database\", \"messaging\"]\n[[check]]\n",
     "[[extract.rule]]\nspan = \"GET *\"\nf = \"get\"\nkey = \"{k}\"\n[[check]]\n",
     "[[extract.rule]]\nname = \"r\"\noptional = true\nservice = \"s\"\nkind = \"client\"\nattributes = { \"a.b\" = \"c\" }\nf = \"put\"\ninput = \"{i}\"\n\
-     output = \"{o}\"\nstatus = \"ok\"\nprocess = \"{p}\"\n[[check]]\n",
+     output = \"{o}\"\nstatus = \"ok\"\nprocess = \"{p}\"\nroles = { v = \"if-version\" }\nwords = { mismatch = \"x\" }\n\
+     first-version = 0\n[[check]]\n",
     "[analyze]\n[[suppress]]\nrule = \"error-status\"\nreason = \"x\"\n",
     "[analyze]\n[[suppress]]\nrule = \"error-status\"\nreason = \"x\"\nuntil = 2030-03-31\n",
     "[analyze]\n[[suppress]]\nrule = \"error-status\"\nreason = \"x\"\nuntil = \"2030-03-31\"\nservice = \"a*\"\noperation = \"b\"\n",

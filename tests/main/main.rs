@@ -83,6 +83,7 @@ mod silent_clients;
 mod simulated_commands;
 mod simulated_values;
 mod simulation;
+mod span_operations;
 mod specified;
 mod spellings;
 mod split_histories;

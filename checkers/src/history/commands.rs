@@ -249,6 +249,18 @@ impl History {
         history
     }
 
+    /// Replaces every input and output.
+    #[doc(hidden)]
+    #[must_use]
+    pub fn with_each_value(&self, replace: impl Fn(&Value) -> Value) -> Self {
+        let mut history = self.clone();
+        for operation in &mut history.all {
+            operation.input = replace(&operation.input);
+            operation.output = replace(&operation.output);
+        }
+        history
+    }
+
     /// Adds an operation to another history, after an edit.
     pub(crate) fn copy_to<'h>(
         &'h self,

@@ -64,6 +64,8 @@ pub struct Recording {
     pub hosts: BTreeMap<String, Arc<str>>,
     /// Whether reports must not show the values that were stored.
     pub has_private_values: bool,
+    /// Whether some strings, such as "1.10", may have been meant as numbers.
+    pub has_numerals: bool,
     pub losses: Vec<Loss>,
     /// Whether some of them apply even to a lenient check.
     pub has_certain_losses: bool,

@@ -29,11 +29,12 @@ pub mod traces;
 
 pub use crate::outcome::{Ignored, Skip, Skipped};
 pub use histories::UNNAMED_PROCESS;
+pub use histories::rule_roles::{AttributeRoles, RuleMapping, StatusWords};
 pub use omitted_result::OmittedResult;
-pub use options::history::HistoryMapping;
+pub use options::history::{FirstVersion, HistoryMapping};
 pub use options::spans::SpanMapping;
 pub use options::{InputLimits, ReadOptions, UnknownFields};
-pub use propose::proposed_mapping;
+pub use propose::{has_standard_traces, proposed_mapping};
 pub use stream::source::Source;
 pub use traces::otlp::export_request;
 pub use traces::shiviz::log_regex;

@@ -17,6 +17,15 @@ use std::path::Path;
 
 const REVIEW: &str = "# To do: the table has no header, so these names are guesses from its values. Correct them";
 
+/// Whether a file has traces in a format that defines its own fields, such as OTLP.
+pub fn has_standard_traces(path: &Path) -> bool {
+    const MAPPED: [&str; 3] = ["span-json", "span-csv", "parquet"];
+
+    let head = Source::open(path).and_then(|mut source| source.peek(HEAD));
+    let format = head.ok().and_then(|head| crate::recognise(&head));
+    format.is_some_and(|format| format.has_traces() && !MAPPED.contains(&format.entry.id))
+}
+
 /// The section for a file, with comments on what is left to do.
 pub fn proposed_mapping(path: &Path) -> Result<String, String> {
     let records = match beginning(path).map_err(|error| error.to_string())? {

@@ -4,6 +4,8 @@ use crate::config::Loaded;
 use crate::extract::{self, Rule, RuleText, TEMPLATES};
 use crate::outcome::InputError;
 use crate::registry::suggest;
+use causet_formats::RuleMapping;
+use std::sync::Arc;
 
 /// The rules of the configured rule sets, followed by the configured rules.
 pub fn rules(loaded: &Loaded) -> Result<Vec<Rule>, Vec<InputError>> {
@@ -44,8 +46,14 @@ pub fn rules(loaded: &Loaded) -> Result<Vec<Rule>, Vec<InputError>> {
             errors.push(loaded.error(&span, message));
             continue;
         }
+        let has_roles = rule.roles.is_some() || rule.words.is_some() || rule.first_version.is_some();
+        let mapping = RuleMapping::new(rule.roles.clone(), rule.words.clone(), rule.first_version);
         match Rule::new(&text) {
-            Ok(rule) => rules.push(rule),
+            Ok(rule) if rule.is_built_in() && has_roles => {
+                let message = "the rule set that `f` names takes no `roles`, `words` or `first-version`";
+                errors.push(loaded.error(&span, message));
+            }
+            Ok(rule) => rules.push(rule.with_roles(Arc::new(mapping))),
             Err((field, message)) => {
                 let field = TEMPLATES.get(field).map_or(String::new(), |name| format!("`{name}`: "));
                 errors.push(loaded.error(&span, format!("{field}{message}")));

@@ -26,6 +26,8 @@ pub use check::clocks::{OperationOrder, clocks_within};
 pub use check::histories::{check, check_each};
 pub use check::journal;
 pub use check::request::CheckOptions;
+#[doc(hidden)]
+pub use check::unread::attribute_doubt;
 pub use check::witness::WitnessFile;
 
 pub use cluster::convert_pieces::convert_in_pieces;

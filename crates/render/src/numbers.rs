@@ -24,6 +24,16 @@ pub(super) fn clock(nanos: u64) -> String {
     moment.split_once(' ').map_or(&*moment, |(_, time)| time).to_owned()
 }
 
+/// The time of day in UTC, to the millisecond. A clock that has not reached a year counts from the start of its run.
+pub(super) fn time_of_event(nanos: i64) -> String {
+    const A_YEAR: i64 = 365 * 24 * 3600 * 1_000_000_000;
+
+    match nanos {
+        A_YEAR.. => format!("{}.{:03}", clock(nanos as u64), nanos / 1_000_000 % 1000),
+        _ => format!("{:.3} s", nanos as f64 / 1e9),
+    }
+}
+
 #[cfg(test)]
 mod tests {
     use super::*;

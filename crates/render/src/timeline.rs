@@ -4,6 +4,7 @@
 //! overlap in the picture if and only if they overlap in the history.
 
 use super::markup::shorten;
+use crate::numbers::time_of_event;
 use crate::outcome::{OperationStatus, Place, Position, ViolatingOperation, Violation};
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -53,21 +54,31 @@ pub(crate) fn timeline(example: &Violation, width: usize) -> String {
     out
 }
 
-/// Where the first `limit` operations are recorded, a line each: `history.jsonl:263  read → 1`.
+/// Where the first `limit` operations are recorded, a line each: `history.jsonl:263  read → 1`. A span also has the
+/// time of its call, its trace and its server.
 pub(super) fn sources(example: &Violation, limit: usize) -> Vec<String> {
     let mut lines = Vec::new();
     for operation in &example.operations {
-        let Some(Place { input, position }) = &operation.place else { continue };
-        let place = match position {
+        let place = operation.place.as_ref().map(|Place { input, position }| match position {
             Position::Line(line) => format!("{input}:{line}"),
             Position::Row(row) => format!("{input}, row {row}"),
             Position::Byte(byte) => format!("{input}, byte {byte}"),
-        };
+        });
+        let trace = operation.trace_id.as_ref().map(|id| format!("trace {id}"));
+        if place.is_none() && trace.is_none() {
+            continue;
+        }
 
+        let time = match operation.call_ns {
+            Some(call) if trace.is_some() => format!("{}  ", time_of_event(call)),
+            _ => String::new(),
+        };
         // One line of OTLP has many spans.
-        let span = operation.span_id.as_ref().map(|id| format!(", span {id}")).unwrap_or_default();
+        let span = operation.span_id.as_ref().map(|id| format!("span {id}"));
+        let source = Vec::from_iter([place, trace, span].into_iter().flatten()).join(", ");
+        let server = operation.server.as_ref().map(|server| format!("  on {server}")).unwrap_or_default();
         let role = if operation.is_context { "  (context)" } else { "" };
-        lines.push(format!("{place}{span}  {}{role}", label(operation)));
+        lines.push(format!("{time}{source}  {}{server}{role}", label(operation)));
     }
 
     if lines.len() > limit {

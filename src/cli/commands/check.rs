@@ -50,7 +50,7 @@ pub(in crate::cli) struct Arguments {
     /// Merge all histories by timestamp and check them as one, for example if each client wrote its own file
     #[arg(long)]
     merge: bool,
-    /// Check each history alone, even if the files are of different clients
+    /// Check each file alone, even if the files are of different clients or instances
     #[arg(long, conflicts_with = "merge")]
     no_merge: bool,
     /// How long to minimize a counterexample; auto takes about a second

@@ -2,7 +2,7 @@
 
 use crate::cli::output::print;
 use causet_formats::input::IgnoreRules;
-use causet_formats::proposed_mapping;
+use causet_formats::{has_standard_traces, proposed_mapping};
 use causet_gate::config::{self, FILE_NAME, TEMPLATE};
 use causet_pipeline::plan::Plan;
 use causet_pipeline::presence::OperationsInTraces;
@@ -20,6 +20,11 @@ const CHECK_OF_TRACES: &str =
 const REVIEW: &str =
     "# Proposed from the first records. Review it: `causet convert FILE --to jsonl` shows the operations.";
 const REVIEW_SPANS: &str = "# Proposed from the first records. Review it: `causet analyze FILE` shows the spans.";
+const STANDARD_TRACES: &str = "# These traces need no mapping.\n";
+const NO_OPERATIONS: &str = "\
+# No span has `causet.op.f`, so consistency is unchecked unless a rule says which spans are operations:
+# add an [[extract.rule]] and a [[check]]. `causet explain extract` describes rules.
+";
 
 #[derive(Clone, Debug, clap::Args)]
 #[command(after_help = "Examples:
@@ -44,6 +49,15 @@ pub(in crate::cli) fn run(args: &Arguments) -> Result<u8, String> {
     if args.from.as_deref().is_some_and(causet_formats::input::is_backend) {
         return Err("a backend needs no mapping; name it with --traces".to_owned());
     }
+    if let Some(traces) = args.from.as_deref().filter(|path| has_standard_traces(Path::new(path))) {
+        let advice = if OperationsInTraces::in_input(traces).are_in_spans { "" } else { NO_OPERATIONS };
+        let note = format!("\n{STANDARD_TRACES}{advice}");
+        if Path::new(FILE_NAME).exists() {
+            return Ok(print(&format!("# {FILE_NAME} exists.{note}")));
+        }
+        return write(&text(args, true), &note);
+    }
+
     let propose = |path: &String| proposed_mapping(Path::new(path)).map_err(|message| format!("{path}: {message}"));
     let mapping = args.from.as_ref().map(propose).transpose()?;
     let has_spans = mapping.as_ref().is_some_and(|section| section.lines().any(|line| line == "[spans]"));
@@ -53,9 +67,13 @@ pub(in crate::cli) fn run(args: &Arguments) -> Result<u8, String> {
             "# {FILE_NAME} exists; add this to it, and `unknown-fields = \"deny\"` at its top.{section}"
         )));
     }
-    let mapping = mapping.unwrap_or_default();
+    write(&text(args, has_spans), &mapping.unwrap_or_default())
+}
+
+/// Writes the configuration, and prints its end.
+fn write(template: &str, mapping: &str) -> Result<u8, String> {
     let file = std::fs::OpenOptions::new().write(true).create_new(true).open(FILE_NAME);
-    let written = file.and_then(|mut file| file.write_all((text(args, has_spans) + &mapping).as_bytes()));
+    let written = file.and_then(|mut file| file.write_all([template, mapping].concat().as_bytes()));
     written.map_err(|error| match error.kind() {
         ErrorKind::AlreadyExists => format!("{FILE_NAME} already exists; edit it, or delete it first"),
         _ => format!("{FILE_NAME}: {error}"),

@@ -5,7 +5,7 @@
 //! keeps receiving once, for up to `--max-delay`, unless a short run replays an old recording.
 
 use super::final_check::{FinalCheck, FinalVerdict, Undecided};
-use super::reports::{Reports, without_counterexample};
+use super::reports::{Reports, why_unknown, without_counterexample};
 use super::summary::CheckSummary;
 use crate::counters::Counters;
 use crate::journal::JournalKeeper;
@@ -13,16 +13,17 @@ use crate::storage::tail::Tail;
 use causet_checkers::history::{History, Loss, OPEN, Period};
 use causet_checkers::online::{Monitor, MonitorEvent, Reporter};
 use causet_checkers::properties::{self, TimeUse};
-use causet_checkers::{Promised, PromisedHistory, models};
-use causet_formats::json_value;
-use causet_pipeline::CheckOptions;
+use causet_checkers::{Doubt, Promised, PromisedHistory, models};
+use causet_formats::{ReadOptions, json_value};
 use causet_pipeline::journal::wall_time;
 use causet_pipeline::plan::Plan;
+use causet_pipeline::{CheckOptions, attribute_doubt};
 use causet_report::outcome::{InputError, Report};
 use causet_traces::extract::{Activity, CommandNumbers, Extraction, Rule, Scope, Sequences, Stream, extraction};
 use causet_traces::store::SpanStore;
 use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
+use std::sync::atomic::{AtomicBool, Ordering};
 use std::time::{Duration, Instant};
 
 const LINEARIZABLE: &str = "linearizable";
@@ -50,6 +51,12 @@ pub(super) struct Consistency {
     pub(super) sees_whole_keys: bool,
     pub(super) shows_values: bool,
     pub(super) gate: Option<Arc<Plan>>,
+    /// Says which attributes do not matter.
+    pub(super) reading: Arc<ReadOptions>,
+    /// Why no verdict is definite, once an operation has had an attribute that nothing reads.
+    attribute_doubt: Option<String>,
+    /// Shared with [`Reports`].
+    has_numerals: Arc<AtomicBool>,
     /// The processes that were heard from soon after the start.
     early_activity: BTreeMap<String, Activity>,
     sequences: Sequences,
@@ -103,7 +110,8 @@ impl Consistency {
         let options = &CheckOptions { properties, ..options.clone() };
 
         let reports =
-            Reports(CheckOptions { steps: options.steps.or(Some(STEPS)), is_segment: true, ..options.clone() });
+            Reports::new(CheckOptions { steps: options.steps.or(Some(STEPS)), is_segment: true, ..options.clone() });
+        let has_numerals = Arc::clone(&reports.has_numerals);
         // Without real time, the order within each process relates the keys.
         let is_per_key = !reports.has_exact_clocks()
             || options.property_ids().filter_map(properties::find).any(|it| it.time == TimeUse::None);
@@ -122,6 +130,9 @@ impl Consistency {
             sees_whole_keys: true,
             shows_values: false,
             gate: None,
+            reading: Arc::default(),
+            attribute_doubt: None,
+            has_numerals,
             early_activity: BTreeMap::new(),
             sequences: Sequences::default(),
             numbers: CommandNumbers::new(models::Options(&options.model_options)),
@@ -190,6 +201,12 @@ impl Consistency {
         let scope = Scope { period, has_redis_model: true };
         let mut extracted = extraction(spans, &self.options.rules, &json_value, scope, Some(&mut self.stream));
         extracted.has_private_values &= !self.shows_values;
+        self.has_numerals.fetch_or(extracted.has_numerals, Ordering::Relaxed);
+        if let Some(doubt) = attribute_doubt(&extracted.unread_attributes(spans), spans, &self.reading) {
+            self.notices.push(MonitorEvent::Error(doubt.clone()));
+            self.attribute_doubt = Some(doubt);
+            self.first_unusable = Some(i64::MIN);
+        }
         self.sequences.add(spans, &extracted);
         if self.options.rules.iter().any(Rule::reads_statements) {
             self.numbers.add(spans);
@@ -309,7 +326,9 @@ impl Consistency {
 
     /// Checks what has changed, and returns violations, corrections and new errors.
     pub(super) fn judge(&mut self, now: Instant) -> Vec<Report> {
-        let losses = self.losses().into_iter().chain(self.stream.loss_between_hosts()).collect();
+        // An operation that is not understood may have had any effect, like one that is lost.
+        let unread = self.attribute_doubt.as_deref().map(|doubt| Loss::new(i64::MIN, OPEN, doubt));
+        let losses = self.losses().into_iter().chain(self.stream.loss_between_hosts()).chain(unread).collect();
         self.monitor.set_losses(losses, now - self.began);
         let (events, counts) = self.monitor.judge(now - self.began);
         Counters::add(&self.counters.operations, counts.accepted);
@@ -321,9 +340,16 @@ impl Consistency {
         self.count_missing(self.settled_time(now));
         self.has_overflowed |= counts.overflows > 0;
 
-        let report = |event| {
+        let report = |event: MonitorEvent<Report>| {
             let message = match event {
-                MonitorEvent::Report(report) => return Some(report),
+                MonitorEvent::Report(report) => {
+                    let mut results = report.results.iter();
+                    let Some(doubted) = results.find(|result| result.doubt == Some(Doubt::NumberOrText)) else {
+                        return Some(report);
+                    };
+                    self.summary.counts.undecided += 1;
+                    format!("no verdict on a key: {}", why_unknown(doubted))
+                }
                 MonitorEvent::Unchecked(what) => {
                     format!("{what} are not checked while traces arrive; `causet check` judges them in the store")
                 }
@@ -422,7 +448,7 @@ impl Consistency {
         let gate = self.gate.as_deref();
         let seeks_all_anomalies = gate.is_some_and(Plan::accepts_anomalies);
         let options = CheckOptions { seeks_all_anomalies, ..self.options.clone() };
-        let verdict = check.run(&options, &losses, self.follows_promises, self.shows_values);
+        let verdict = check.run(&options, &losses, self.follows_promises, self.shows_values, &self.reading);
         summary.has_all_anomalies =
             matches!(verdict, Ok(FinalVerdict::Holds | FinalVerdict::Violated { is_complete: true, .. }));
 
@@ -573,6 +599,29 @@ mod tests {
         assert_eq!(run(&as_promised, LINEARIZABLE, "eventual"), []);
         assert_eq!(run(&as_promised, "eventual", LINEARIZABLE), []);
         assert_eq!(run(&CheckOptions::default(), LINEARIZABLE, "eventual"), [Answer::Violated]);
+    }
+
+    /// Two writes of a key, a read, and a write that settles them.
+    fn read_after_writes(old: &'static str, new: &'static str, read: &[(&'static str, &'static str)]) -> Vec<Answer> {
+        let put = |value| vec![("causet.op.f", "put"), ("causet.op.key", "k"), ("causet.op.input", value)];
+        let get = [&[("causet.op.f", "get"), ("causet.op.key", "k")], read].concat();
+        verdicts_with(&CheckOptions::default(), &Vec::from_iter((1..).zip([put(old), put(new), get, put("last")])))
+    }
+
+    #[test]
+    fn a_violation_that_depends_on_the_spelling_of_a_number_is_not_reported() {
+        assert_eq!(read_after_writes("4.0", "5.0", &[("causet.op.output", "5")]), []);
+        assert_eq!(read_after_writes("4.0", "5.0", &[("causet.op.output", "4.0")]), [Answer::Violated]);
+    }
+
+    #[test]
+    fn a_misnamed_output_is_no_lost_write() {
+        assert_eq!(read_after_writes("a", "b", &[("causet.op.result", "b")]), []);
+        assert_eq!(read_after_writes("a", "b", &[("causet.op.output", "a"), ("causet.op.shard", "2")]), []);
+        assert_eq!(
+            read_after_writes("a", "b", &[("causet.op.output", "a"), ("causet.op.node", "2")]),
+            [Answer::Violated]
+        );
     }
 
     #[test]

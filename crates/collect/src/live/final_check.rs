@@ -6,6 +6,7 @@
 use super::reports::why_unknown;
 use causet_checkers::Doubt;
 use causet_checkers::history::Loss;
+use causet_formats::ReadOptions;
 use causet_pipeline::{CheckOptions, Context};
 use causet_report::outcome::{Answer, Report};
 use causet_traces::private::Privacy;
@@ -88,6 +89,7 @@ impl FinalCheck {
         losses: &[Loss],
         follows_promises: bool,
         shows_values: bool,
+        reading: &ReadOptions,
     ) -> Result<FinalVerdict, Undecided> {
         let spans = self.spans?.finish();
 
@@ -97,6 +99,7 @@ impl FinalCheck {
             ..options.clone()
         };
         let context = Context::default().with_privacy(Privacy::new(shows_values).into());
+        let context = context.with_reading(|own| own.clone_from(reading));
         let Report { mut results, errors, .. } =
             options.received_spans(&spans, "live", losses, follows_promises, &context);
 

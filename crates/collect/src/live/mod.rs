@@ -206,6 +206,7 @@ fn start_check(
     let delay = options.delay;
     let mut operations = Consistency::new(check, delay, counters, Instant::now());
     operations.shows_values = context.privacy().shows_values();
+    operations.reading = Arc::clone(context.reading());
     operations.journal = Arc::clone(&past.journal);
     operations.gate.clone_from(&options.gate);
     if let Some(cluster) = &options.cluster {

@@ -1,13 +1,15 @@
 //! Judges the histories that a monitor cuts out of a stream with the pipeline of `causet check`.
 
-use causet_checkers::Clocks;
 use causet_checkers::history::commands::UNKNOWN_WRITE;
-use causet_checkers::history::{History, Value};
+use causet_checkers::history::{History, Recording, Value};
 use causet_checkers::models::{self, ModelEntry};
 use causet_checkers::online::Reporter;
 use causet_checkers::verdict::Verdict;
+use causet_checkers::{Clocks, Doubt};
 use causet_pipeline::{CheckOptions, Context, Data, OperationOrder};
 use causet_report::outcome::{Answer, CheckResult, Circumstances, InputAccount, Report, Unknown};
+use std::sync::Arc;
+use std::sync::atomic::{AtomicBool, Ordering};
 
 /// The kind of cause for a key that is valid so far, but no pass. Its check goes on.
 const UNKNOWN_VALUE: &str = "unknown-value";
@@ -15,7 +17,17 @@ const UNKNOWN_VALUE: &str = "unknown-value";
 const BEFORE_COUNTEREXAMPLE: &str = "; the counterexample: ";
 
 /// Makes reports like those of `causet check`.
-pub(super) struct Reports(pub CheckOptions);
+pub(super) struct Reports {
+    options: CheckOptions,
+    /// [`Recording::has_numerals`] of the stream so far.
+    pub(super) has_numerals: Arc<AtomicBool>,
+}
+
+impl Reports {
+    pub(super) fn new(options: CheckOptions) -> Self {
+        Self { options, has_numerals: Arc::default() }
+    }
+}
 
 /// The cause of an unknown verdict, with the counterexample that a silent client excuses.
 pub(super) fn why_unknown(result: &CheckResult) -> String {
@@ -35,13 +47,15 @@ impl Reporter for Reports {
     type Report = Report;
 
     fn check(&self, key: &Value, history: History) -> Result<Report, String> {
-        let is_withheld = !self.0.lenient && history.functions().find(UNKNOWN_WRITE).is_some();
+        let is_withheld = !self.options.lenient && history.functions().find(UNKNOWN_WRITE).is_some();
         let mut data = Data::default();
         data.inputs.push(InputAccount { path: path(key), ..InputAccount::default() });
-        data.histories.push((0, history));
+        let recording =
+            Recording { has_numerals: self.has_numerals.load(Ordering::Relaxed), ..history.recording().clone() };
+        data.histories.push((0, history.recorded(recording)));
 
         // What was received is judged even if the collector is to stop.
-        let mut report = causet_pipeline::check(&data, &self.0, &Context::default());
+        let mut report = causet_pipeline::check(&data, &self.options, &Context::default());
         for result in report.results.iter_mut().filter(|result| is_withheld && result.answer == Answer::Holds) {
             result.answer = Answer::Unknown;
             result.cause =
@@ -55,8 +69,16 @@ impl Reporter for Reports {
     }
 
     fn report(&self, key: &Value, model: &'static str, history: &History, verdict: &Verdict) -> Report {
+        if self.has_numerals.load(Ordering::Relaxed)
+            && let Ok(weighed) = self.check(key, history.clone())
+            && weighed.results.iter().any(|result| result.doubt == Some(Doubt::NumberOrText))
+        {
+            return weighed;
+        }
+
         let (input, property) = (&path(key), "linearizable");
-        let (known_as, options) = (self.0.known_as.as_deref().unwrap_or_default(), &self.0.model_options[..]);
+        let (known_as, options) =
+            (self.options.known_as.as_deref().unwrap_or_default(), &self.options.model_options[..]);
         let about =
             Circumstances { input, known_as, property, model, options, partitions: 1, ..Circumstances::default() };
         with_spans(
@@ -76,7 +98,7 @@ impl Reporter for Reports {
     }
 
     fn has_exact_clocks(&self) -> bool {
-        self.0.order.trusts_times() || self.0.order == OperationOrder::Times(Clocks::Auto)
+        self.options.order.trusts_times() || self.options.order == OperationOrder::Times(Clocks::Auto)
     }
 
     fn retraction(&self, report: &Report) -> Option<(&'static ModelEntry, i64, Report)> {
@@ -161,7 +183,7 @@ mod tests {
             }
 
             let options = CheckOptions::default();
-            let reporter = IgnoresLosses(Reports(options.clone()));
+            let reporter = IgnoresLosses(Reports::new(options.clone()));
             let mut monitor =
                 Monitor::new(reporter, None, &options.model_options, &options.properties, Duration::from_secs(1));
             monitor.add(&builder.finish(), |position| position, Duration::from_secs(arrival));

@@ -33,6 +33,7 @@ pub(super) mod propose;
 mod recorded_unit;
 mod refusal;
 mod roles;
+pub(super) mod rule_roles;
 mod selectors;
 mod suspects;
 #[cfg(test)]

@@ -103,7 +103,7 @@ pub(crate) enum ColumnSeparator {
 /// The lowest version of a key that exists: 0 or 1.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Deserialize, Serialize)]
 #[serde(try_from = "i64")]
-pub(crate) struct FirstVersion(i64);
+pub struct FirstVersion(i64);
 
 impl TryFrom<i64> for FirstVersion {
     type Error = &'static str;

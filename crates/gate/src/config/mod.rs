@@ -18,7 +18,7 @@ pub use load::{FILE_NAME, Loaded, find, load, parse};
 
 use crate::outcome::Severity;
 use crate::units::{ClockDifference, Duration, Size};
-use causet_formats::{HistoryMapping, SpanMapping, UnknownFields};
+use causet_formats::{AttributeRoles, FirstVersion, HistoryMapping, SpanMapping, StatusWords, UnknownFields};
 use causet_platform::external::ModelProgram;
 use serde::{Deserialize, Serialize};
 use std::collections::BTreeMap;
@@ -346,10 +346,16 @@ pub struct RuleConfig {
     pub input: Option<String>,
     /// Template of the output.
     pub output: Option<String>,
-    /// Template of the status: `ok`, `fail` or `info`; without it, the span's status is used.
+    /// Template of the status: `ok`, `fail`, `info` or one of `words`; without it, the span's status is used.
     pub status: Option<String>,
     /// Template of the client process; without it, instance or service, and thread are used.
     pub process: Option<String>,
+    /// By the key of an attribute: its role, as in `[history]`.
+    pub roles: Option<AttributeRoles>,
+    /// The store's words for outcomes and conditions, as in `[history]`.
+    pub words: Option<StatusWords>,
+    /// The version of a new key, as in `[history]`.
+    pub first_version: Option<FirstVersion>,
 }
 
 /// The kind of a span.

@@ -13,7 +13,7 @@ use super::suggest::renamed;
 use super::unread::obstacle;
 use super::why::{Checked, Surroundings};
 use super::workload::Workload;
-use crate::inputs::read::{can_be_read_only_once, read_places, read_streams};
+use crate::inputs::read::{can_be_read_only_once, read_places};
 use crate::{Context, Data, Done, Inputs, Limits};
 use causet_checkers::budget::{Budget, CheckStage, Stages};
 use causet_checkers::history::{History, Value};
@@ -101,8 +101,8 @@ pub fn check(data: &Data, options: &CheckOptions, context: &Context) -> Report {
     report
 }
 
-/// Reads and checks one input after the other, so that only one is in memory. Rotated files count as one input. `done`
-/// receives a report with the errors in the paths, and then the report of each input by itself.
+/// Reads and checks one input after the other, so that only one is in memory. Rotated files count as one input, and so do
+/// the traces of instances that ran together. `done` receives a report with the errors in the paths, and then the report of each input by itself.
 pub fn check_each(inputs: &Inputs, options: &CheckOptions, context: &Context, mut done: impl FnMut(&Report)) -> Report {
     let (places, errors) = input::expand(&inputs.paths, &inputs.ignore, &|| context.stopped().is_none());
     let mut report = Report { errors, ..Report::new("check") };
@@ -139,7 +139,8 @@ impl CheckOptions {
         let mut request = self.clone();
         request.traces.extend(super::why::files_with_traces(places));
         let places = &self.once_for_each_run(places);
-        for (at, data) in read_streams(places, how, context).enumerate() {
+        for (at, run) in self.runs_among(places, how, context).iter().enumerate() {
+            let data = read_places(run, how, context);
             let progress = if places.len() > 1 { Done::Items(at as u64, places.len() as u64) } else { Done::Begun };
             context.at("checking", progress);
             let part = crate::check(&data, &request, context);
@@ -296,6 +297,7 @@ impl CheckOptions {
 
     pub(crate) fn each_property(&self, history: &History, source: &Source<'_>, context: &Context, report: &mut Report) {
         let context = context.within(Limits { timeout: self.timeout, ..Limits::default() });
+        let recorded = history;
         let options = Options(&self.model_options);
         let has_model = self.has_redis_model(source) && history.fits_redis_model(options);
         let plain = (history.has_commands() && !has_model).then(|| history.to_plain(options, &json_value));
@@ -314,6 +316,7 @@ impl CheckOptions {
             Some(program) => self.with_own_model(program, (history, source), &context, report),
             None => self.with_model(None, history, source, &context, report),
         }
+        self.weigh_numerals(recorded, source, first_result, &context, report);
         if let Some(plain) = &plain {
             self.name_translation(plain, source, first_result, report);
         }

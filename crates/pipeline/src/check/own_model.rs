@@ -119,7 +119,9 @@ impl CheckOptions {
         let fields = source.unread_in(session);
         if let Some(question) = obstacle(&fields, context) {
             let mut cause = question.cause();
-            cause.detail += ", or let the model read `op.fields`";
+            if source.spans.is_none() {
+                cause.detail += ", or let the model read `op.fields`";
+            }
             part = Report::default();
             self.add_unknown(Some(&cause), history, source, &mut part);
             part.results.iter_mut().for_each(|result| result.doubt = Some(causet_checkers::Doubt::UnreadField));

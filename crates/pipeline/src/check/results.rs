@@ -215,6 +215,8 @@ impl Source<'_> {
         if let Some(spans) = self.spans {
             let span = span_ref(spans, position as usize);
             (operation.span_id, operation.place) = (Some(span.span_id), span.place);
+            operation.trace_id = Some(span.trace_id);
+            operation.server = super::servers::called_address(spans.span(position as usize));
             return;
         }
         let position = ReadPosition::from_bits(position);

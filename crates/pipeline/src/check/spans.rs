@@ -2,6 +2,8 @@
 
 use super::losses::Losses;
 use super::request::{CheckOptions, Source};
+use super::servers::name_serving_processes;
+use super::unread::attribute_fields;
 use crate::Context;
 use crate::context::memory;
 use crate::inputs::proviso::Proviso;
@@ -110,9 +112,12 @@ impl CheckOptions {
         let unread = || Proviso::denial(spans, context.reading());
         let lost = lost.or_else(|| idle().or_else(unread).or_else(|| undecided(spans)).filter(|_| !history.is_empty()));
         let start_is_known = source.start_is_known || extraction.has_simulated_start && source.period.since.is_none();
-        let source = Source { spans: Some(spans), lost, start_is_known, ..source };
+        let fields = attribute_fields(&extraction.unread_attributes(spans), spans, context.reading());
+        let fields = (!fields.is_empty()).then_some(&fields[..]);
+        let source = Source { spans: Some(spans), lost, start_is_known, fields, ..source };
         let first = report.results.len();
         options.each_promise(&history, &source, context, report);
+        name_serving_processes(&mut report.results[first..], spans);
         let disputes = self.disputes(&extraction, recording, &source, context, &report.results[first..]);
         extraction.doubts.extend(disputes);
         // Of several extractions, one accounts for the input.

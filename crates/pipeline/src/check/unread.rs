@@ -4,15 +4,19 @@
 use super::request::{CheckOptions, Source};
 use crate::{Context, Data};
 use causet_checkers::history::{History, Value};
+use causet_checkers::vocabulary::fields::{
+    APPLIED, CONDITION, HARMLESS, IF_ABSENT, INPUT, OUTPUT, STATUS, VALUE, VERSION,
+};
 use causet_checkers::vocabulary::is_among;
 use causet_checkers::vocabulary::operations::{SYNONYMS, is_observation};
 use causet_checkers::{Doubt, Prepared};
-use causet_formats::UnknownFields;
+use causet_formats::{ReadOptions, UnknownFields};
 use causet_platform::external::ModelSession;
 use causet_report::outcome::{
     Answer, CheckResult, RemarkKind, Report, Skip, Unknown, UnreadField, UnreadKind, ViolatingOperation,
 };
-use causet_traces::store::ReadPosition;
+use causet_traces::extract::UnreadAttribute;
+use causet_traces::store::{ReadPosition, SpanStore};
 
 /// Names in documents may be data, and as many as there are operations.
 const MAX_PARTS: usize = 20;
@@ -25,6 +29,10 @@ const NULL_ADVICE: [&str; 2] = [
     "# it is null. If that deletes the key, add the field of the value to `f`, and set in `operations`",
     "# NAME = \"delete\" and \"NAME *\" = \"put\". If the key stays, with null as its value, `ignore` says so",
 ];
+const ATTRIBUTE_ADVICE: &str =
+    "record it in `causet.op.key`, `causet.op.input` or `causet.op.output`, or use `ignore` in [history]";
+const ATTRIBUTE_SETTING: &str =
+    "# a condition belongs in `causet.op.input`, and a result or a version in `causet.op.output`";
 
 /// The open question of what some fields mean.
 pub(crate) struct FieldQuestion {
@@ -76,10 +84,14 @@ pub(crate) fn obstacle(fields: &[UnreadField], context: &Context) -> Option<Fiel
         }
         _ => "",
     };
+    let advice = match UnreadAttribute::is_key(&first.field) {
+        true => ATTRIBUTE_ADVICE,
+        false => "use `key`, `roles`, `words` or `ignore` in [history]",
+    };
     Some(FieldQuestion {
         subject: format!("{position}the {noun} {} {verb} not understood", UnreadField::names(named.iter().copied())),
         usual_answer: UnreadField::irrelevant(&named)?,
-        advice: format!("{deny}use `key`, `roles`, `words` or `ignore` in [history]"),
+        advice: format!("{deny}{advice}"),
         is_plain: policy == UnknownFields::Ask && named.iter().all(|field| field.kind == UnreadKind::Plain),
     })
 }
@@ -90,6 +102,40 @@ fn is_doubtful(field: &UnreadField, policy: UnknownFields) -> bool {
         UnreadKind::Plain => policy != UnknownFields::Warn,
         UnreadKind::Guessed | UnreadKind::Harmless => policy == UnknownFields::Deny,
     }
+}
+
+/// The `causet.op.…` attributes that are neither read nor ignored, as fields.
+pub(crate) fn attribute_fields(
+    unread: &[UnreadAttribute],
+    spans: &SpanStore,
+    reading: &ReadOptions,
+) -> Vec<UnreadField> {
+    let meaningful = [CONDITION, IF_ABSENT, VERSION, INPUT, OUTPUT, VALUE, STATUS, APPLIED];
+
+    let mut fields = Vec::new();
+    for attribute in unread.iter().filter(|it| !reading.ignores(&it.key) && !reading.spans.ignores(&it.key)) {
+        let kind = match attribute.name() {
+            name if is_among(name, HARMLESS) => UnreadKind::Harmless,
+            name if meaningful.iter().any(|names| is_among(name, names)) => UnreadKind::Suspect,
+            _ => UnreadKind::Plain,
+        };
+        fields.push(UnreadField {
+            field: attribute.key.clone(),
+            position: format!("span {:016x}", spans.span(attribute.span).id()),
+            kind,
+            settings: vec![ATTRIBUTE_SETTING.to_owned()],
+            ..UnreadField::default()
+        });
+    }
+    fields
+}
+
+/// Why the operations of some spans allow no definite verdict, if these attributes are the reason.
+#[doc(hidden)]
+pub fn attribute_doubt(unread: &[UnreadAttribute], spans: &SpanStore, reading: &ReadOptions) -> Option<String> {
+    let fields = attribute_fields(unread, spans, reading);
+    let first = fields.iter().find(|field| is_doubtful(field, reading.unknown_fields))?;
+    Some(format!("the field `{}` is not understood; {ATTRIBUTE_ADVICE}", first.field))
 }
 
 impl Data {
@@ -121,7 +167,8 @@ impl CheckOptions {
         }
 
         // Without its file, the history is a partition or a sample, whose verdict is not that of the whole.
-        let is_tried = |question: &FieldQuestion| question.is_plain && source.surroundings.file.is_some();
+        let is_whole = source.surroundings.file.is_some() || source.spans.is_some();
+        let is_tried = |question: &FieldQuestion| question.is_plain && is_whole;
         let cause =
             cause.or_else(|| question.as_ref().filter(|question| !is_tried(question)).map(FieldQuestion::cause));
         (cause, question)
@@ -159,6 +206,9 @@ impl Source<'_> {
     /// The fields that the reader has left, and the inputs and outputs that a built-in model does not look at.
     fn unread_by(&self, history: &History, prepared: Option<&Prepared<'_>>, context: &Context) -> Vec<UnreadField> {
         let Some(mut fields) = self.fields.map(<[UnreadField]>::to_vec) else { return Vec::new() };
+        if self.spans.is_some() {
+            return fields;
+        }
         // Jepsen defines what `:value` is.
         let is_jepsen = self.surroundings.file.is_some_and(|(_, format)| format.starts_with("jepsen"));
         for (index, part) in prepared.filter(|_| !is_jepsen).map(Prepared::unread_values).unwrap_or_default() {
@@ -249,6 +299,10 @@ impl Source<'_> {
     /// The fields that a model of the user's has not read so far.
     pub(crate) fn unread_in(&self, session: &ModelSession) -> Vec<UnreadField> {
         let mut fields = self.fields.unwrap_or_default().to_vec();
+        // A model does not get the attributes of spans.
+        if self.spans.is_some() {
+            return fields;
+        }
         fields.retain(|field| field.kind == UnreadKind::Guessed || !session.has_read(&field.field));
         // A program need not say which fields it reads.
         for field in fields.iter_mut().filter(|field| session.needs.fields && field.kind != UnreadKind::Guessed) {

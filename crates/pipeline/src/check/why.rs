@@ -209,7 +209,7 @@ pub(crate) fn files_with_traces(places: &[InputPlace]) -> impl Iterator<Item = S
     places.iter().filter(is_wanted).map(InputPlace::name)
 }
 
-fn has_traces(path: &Path) -> bool {
+pub(super) fn has_traces(path: &Path) -> bool {
     if path.to_str().is_some_and(input::is_backend) {
         return true;
     }

@@ -261,7 +261,8 @@ impl Context {
             .unwrap_or_default()
     }
 
-    pub(super) fn reading(&self) -> &Arc<ReadOptions> {
+    #[doc(hidden)]
+    pub fn reading(&self) -> &Arc<ReadOptions> {
         &self.reading
     }
 

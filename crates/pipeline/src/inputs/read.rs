@@ -208,17 +208,6 @@ pub fn read_bytes(name: &str, bytes: &[u8], context: &Context) -> Data {
     read_places(&[place], &Inputs::default(), context)
 }
 
-/// Reads the files of one stream after the other.
-pub(crate) fn read_streams<'a>(
-    places: &'a [InputPlace],
-    how: &'a Inputs,
-    context: &'a Context,
-) -> impl Iterator<Item = Data> + 'a {
-    let streams =
-        places.chunk_by(|_, next| context.reading().merges || matches!(next, InputPlace::File { goes_on: true, .. }));
-    streams.map(|stream| read_places(stream, how, context))
-}
-
 /// Reads several files together.
 pub(crate) fn read_places(places: &[InputPlace], how: &Inputs, context: &Context) -> Data {
     let (mut data, spans) = load_places(places, how, context, None);

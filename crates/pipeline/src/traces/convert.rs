@@ -1,6 +1,7 @@
 //! Converts data into another format.
 
 use crate::check::spans;
+use crate::check::unread::attribute_doubt;
 use crate::{Context, Data};
 use causet_checkers::history::History;
 use causet_formats::{self as formats, Format, Writes, json_value};
@@ -42,8 +43,9 @@ pub fn convert<W: Write + Send>(
             }
             extracted.blind.iter().for_each(|blind| context.warn(blind));
             let missing = spans::missing_parent(spans);
-            refused = extracted.refused.len() + usize::from(missing.is_some());
-            missing.iter().for_each(|missing| context.warn(missing));
+            let unread = attribute_doubt(&extracted.unread, spans, context.reading());
+            refused = extracted.refused.len() + usize::from(missing.is_some() || unread.is_some());
+            missing.iter().chain(&unread).for_each(|missing| context.warn(missing));
             for (span, reason) in extracted.refused.iter().take(5) {
                 context.warn(&format!("span {:016x} skipped: {reason}", spans.span(*span).id()));
             }

@@ -1,12 +1,9 @@
 //! The part of the text report that says why a violation happened.
 
 use crate::Look;
-use crate::numbers::clock;
+use crate::numbers::time_of_event;
 use crate::outcome::{CheckResult, FaultWindow, HandlerStep, LiveRun, Mechanism, Report, Why, WhyBasis};
 use crate::style::{BAD, DIM, HEAD, ODD};
-
-/// Later times are dates, not times since the start of a run.
-const A_YEAR: i64 = 365 * 24 * 3600 * 1_000_000_000;
 
 /// An explanation, with each line indented. A step names its trace unless that is the one of the span before.
 pub(crate) fn text(out: &mut String, why: &Why, run: Option<&LiveRun>, look: &Look) {
@@ -47,7 +44,7 @@ pub(crate) fn text(out: &mut String, why: &Why, run: Option<&LiveRun>, look: &Lo
     }
     let mut last_trace = None;
     for (number, step) in (1..).zip(&why.steps).filter(|_| look.verbosity >= 0) {
-        let time = step.time_ns.map_or_else(String::new, |time| format!("{:>9}  ", moment(time)));
+        let time = step.time_ns.map_or_else(String::new, |time| format!("{:>9}  ", time_of_event(time)));
         let trace = step.trace_id.as_ref().filter(|id| last_trace.replace(*id) != Some(*id));
         let trace = trace.map_or_else(String::new, |id| format!(" of trace {id}"));
         let span = step.span_id.as_ref().map_or_else(String::new, |id| format!("  {DIM}span {id}{trace}{DIM:#}"));
@@ -88,21 +85,14 @@ fn misstep(out: &mut String, why: &Why) {
 /// A step as a sentence: when, which server, in which handler, and what it did.
 pub(crate) fn handler_step(step: &HandlerStep) -> String {
     let handler = step.handler.as_ref().map_or_else(String::new, |name| format!(", handling `{name}`,"));
-    format!("at {}, {}{handler} {}", moment(step.time_ns), step.node, step.text)
+    format!("at {}, {}{handler} {}", time_of_event(step.time_ns), step.node, step.text)
 }
 
 fn window(fault: &FaultWindow) -> String {
     let nodes = if fault.nodes.is_empty() { String::new() } else { format!(" of {}", fault.nodes.join(", ")) };
-    match fault.end_ns.map(moment) {
-        Some(end) if end == moment(fault.start_ns) => format!("{}{nodes} at {end}", fault.kind),
-        Some(end) => format!("{}{nodes}, {} to {end}", fault.kind, moment(fault.start_ns)),
-        None => format!("{}{nodes}, from {}", fault.kind, moment(fault.start_ns)),
-    }
-}
-
-fn moment(nanos: i64) -> String {
-    match nanos {
-        A_YEAR.. => format!("{}.{:03}", clock(nanos as u64), nanos / 1_000_000 % 1000),
-        _ => format!("{:.3} s", nanos as f64 / 1e9),
+    match fault.end_ns.map(time_of_event) {
+        Some(end) if end == time_of_event(fault.start_ns) => format!("{}{nodes} at {end}", fault.kind),
+        Some(end) => format!("{}{nodes}, {} to {end}", fault.kind, time_of_event(fault.start_ns)),
+        None => format!("{}{nodes}, from {}", fault.kind, time_of_event(fault.start_ns)),
     }
 }

@@ -110,6 +110,12 @@ pub struct ViolatingOperation {
     pub status: OperationStatus,
     /// The span that carries the operation; null for histories.
     pub span_id: Option<String>,
+    /// The trace of that span, if it is known.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub trace_id: Option<String>,
+    /// The server that was called, if the spans name it: its instance, or else its address.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub server: Option<String>,
     /// Position in the input, if it is known.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub place: Option<Place>,

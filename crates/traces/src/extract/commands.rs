@@ -208,7 +208,8 @@ impl Reader<'_> {
     fn response(&self, any: Any) -> Value {
         match any {
             Any::Bytes(id) => Value::str(&String::from_utf8_lossy(self.store.attributes().bytes(id))),
-            any => decode_buffers(self.value(any)),
+            // The rules of Redis decide which spellings of a stored value are equal.
+            any => decode_buffers(self.value_by(any, &|text| (self.parse)(text).unwrap_or_else(|| Value::str(text)))),
         }
     }
 

@@ -5,7 +5,7 @@ use super::commands::Connections;
 use super::loopback::LocalServers;
 use super::selection::Selections;
 use super::{Extracted, Reader, SpanOperation};
-use crate::store::{SpanStore, StoredSpan};
+use crate::store::{SpanStore, StoredSpan, Sym};
 use causet_checkers::PlainHistory;
 use causet_checkers::history::commands::{Flush, Parse};
 use causet_checkers::history::{
@@ -143,6 +143,10 @@ pub struct Extraction {
     pub flushes: Vec<Flush>,
     /// Whether a command has `causet.private`.
     pub has_private_values: bool,
+    /// See [`Recording::has_numerals`].
+    pub has_numerals: bool,
+    /// The spans and keys of the `causet.op.…` attributes that nothing reads.
+    pub(super) unread: Vec<(usize, Sym)>,
     /// Whether all operations are from the simulator, and recorded from the start of its run.
     pub has_simulated_start: bool,
     /// By span: the fields that declare the level of its operation.
@@ -216,6 +220,7 @@ impl Extraction {
     pub fn select(&mut self, by_span: &[bool]) {
         self.drafts.retain(|draft| by_span[draft.span]);
         self.refused.retain(|(span, _)| by_span[*span]);
+        self.unread.retain(|(span, _)| by_span[*span]);
         // The keys of such a doubt have lost their operations, also the selected ones.
         self.doubts.retain(|doubt| by_span[doubt.span] || doubt.changes_state);
     }
@@ -231,6 +236,7 @@ impl Extraction {
             is_excerpt: self.scope.period.since.is_some(),
             is_cache: self.is_cache,
             has_private_values: self.has_private_values,
+            has_numerals: self.has_numerals,
             ..Recording::default()
         };
         for doubt in &self.doubts {
@@ -305,7 +311,7 @@ impl Extraction {
 }
 
 impl Extracted {
-    pub(super) fn new(extraction: Extraction, parse: Parse<'_>) -> Self {
+    pub(super) fn new(extraction: Extraction, store: &SpanStore, parse: Parse<'_>) -> Self {
         let (mut history, mut refused) = (extraction.history(), extraction.unusable());
         if extraction.drafts.iter().any(|draft| draft.command_fields.is_some()) {
             let plain = history.recorded(extraction.recording()).to_plain(Options(&[]), parse);
@@ -318,7 +324,8 @@ impl Extracted {
         }
 
         let spans = (0..).map_while(|index| history.position(index)).map(|span| span as u32).collect();
+        let unread = extraction.unread_attributes(store);
         let Extraction { blind, idle, conflict, .. } = extraction;
-        Self { history, spans, refused, blind, idle, conflict }
+        Self { history, spans, refused, blind, idle, conflict, unread }
     }
 }

@@ -4,6 +4,7 @@
 //! `info`. Values are JSON text or native attributes. Rules don't apply to spans with `causet.op.f`, and the built-in
 //! rule sets only to spans that no other rule matches.
 
+mod attributes;
 mod clusters;
 mod commands;
 mod database;
@@ -13,9 +14,11 @@ mod loopback;
 mod losses;
 mod messaging;
 mod numbering;
+mod numerals;
 mod presence;
 mod processes;
 mod redis;
+mod roles;
 mod rules;
 mod selection;
 mod sequences;
@@ -23,6 +26,7 @@ mod servers;
 mod sets;
 mod strings;
 
+pub use attributes::UnreadAttribute;
 #[doc(hidden)]
 pub use declarations::SIMULATOR_SCOPE;
 #[doc(hidden)]
@@ -31,6 +35,8 @@ pub use extraction::{Doubt, Extraction, Origin, Scope, Stream};
 pub use losses::{Activity, MissingParent};
 #[doc(hidden)]
 pub use numbering::CommandNumbers;
+pub use numerals::numerals_as_numbers;
+pub use roles::{RoleAttribute, RuleRoles, RuledOperation};
 pub use rules::{Rule, TEMPLATES};
 #[doc(hidden)]
 pub use sequences::Sequences;
@@ -46,6 +52,7 @@ use causet_checkers::history::{Completion, History, OPEN, Status, Value};
 use causet_checkers::vocabulary::operations::{is_observation, reads_keys};
 use extraction::Draft;
 use foldhash::{HashMap, HashMapExt, HashSet};
+use numerals::Numerals;
 use processes::Processes;
 use rules::{Made, Unmade};
 use sets::Convention;
@@ -67,6 +74,8 @@ pub struct Extracted {
     pub idle: Option<String>,
     /// A span that two rules turn into different operations: its position, and the rules.
     pub conflict: Option<(usize, String, String)>,
+    /// The `causet.op.…` attributes that the history lacks.
+    pub unread: Vec<UnreadAttribute>,
 }
 
 /// How many spans carry an operation in `causet.op.…` attributes. O(attributes).
@@ -96,7 +105,7 @@ struct SpanOperation {
 /// The operations of a store, in order of its spans.
 /// O(spans · rules). `parse` turns JSON text into a value; text that is not JSON is a string.
 pub fn extract(store: &SpanStore, rules: &[Rule], parse: impl Fn(&str) -> Option<Value>) -> Extracted {
-    Extracted::new(extraction(store, rules, &parse, Scope::default(), None), &parse)
+    Extracted::new(extraction(store, rules, &parse, Scope::default(), None), store, &parse)
 }
 
 /// The same with all that is known about the operations. `stream`: if the store is only one part of a stream of spans.
@@ -108,9 +117,25 @@ pub fn extraction(
     scope: Scope,
     stream: Option<&mut Stream>,
 ) -> Extraction {
+    let is_partial = stream.is_some();
+    let mut reader = Reader::new(store, parse, scope, is_partial);
+    let as_text = read(&reader, rules, scope, stream);
+
+    // Later spans may have another spelling, and an append continues the text as it was written.
+    let has_appends = || as_text.drafts.iter().any(|draft| draft.operation.function == "append");
+    if !as_text.has_numerals || is_partial || has_appends() {
+        return as_text;
+    }
+    reader.numerals = std::mem::take(&mut reader.numerals).into_numbers();
+    let as_numbers = read(&reader, rules, scope, None);
+    if reader.numerals.has_merged_texts() { as_text } else { as_numbers }
+}
+
+/// One pass over the spans.
+fn read(reader: &Reader<'_>, rules: &[Rule], scope: Scope, stream: Option<&mut Stream>) -> Extraction {
+    let store = reader.store;
     let mut out = Extraction { scope, ..Extraction::default() };
     let is_partial = stream.is_some();
-    let reader = Reader::new(store, parse, scope, is_partial);
     let mut own = Stream::default();
     let stream = stream.unwrap_or(&mut own);
     out.refused.extend(stream.selections.add(store));
@@ -118,15 +143,16 @@ pub fn extraction(
     for (convention, spans) in reader.read_spans(rules, &mut out) {
         match convention {
             Convention::Database { is_replicated } => {
-                database::extract(&reader, &spans, is_replicated, stream, is_partial, &mut out);
+                database::extract(reader, &spans, is_replicated, stream, is_partial, &mut out);
             }
             Convention::Messaging { by_partition } => {
                 out.is_cache = false;
-                messaging::extract(&reader, &spans, by_partition, is_partial, &mut out);
+                messaging::extract(reader, &spans, by_partition, is_partial, &mut out);
             }
         }
     }
     out.finish(store);
+    out.has_numerals = reader.numerals.has_kept_text();
     out.has_simulated_start = declarations::have_simulated_start(store, &out.drafts);
     let sampling = Sampling::new(store);
     // Numbers show exactly what a sampler has dropped.
@@ -194,6 +220,7 @@ struct Reader<'a> {
     processes: Processes,
     /// Turns JSON text into a value.
     parse: &'a dyn Fn(&str) -> Option<Value>,
+    numerals: Numerals,
     // The keys of attributes that are in the store.
     function: Option<Sym>,
     key: Option<Sym>,
@@ -223,6 +250,7 @@ impl<'a> Reader<'a> {
             store,
             processes: Processes::new(store, is_partial),
             parse,
+            numerals: Numerals::default(),
             carriers: carriers.map(|span| (span.service(), span.name())).collect(),
             function,
             key: key("causet.op.key"),
@@ -248,6 +276,7 @@ impl<'a> Reader<'a> {
         let mut sight = vec![Sight::default(); rules.len()];
         for span in store.iter() {
             let Some(reading) = self.reading(span, (rules, &mut sight), &mut out.conflict) else { continue };
+            out.note_unread(self, span, rules);
             match (first.insert((span.trace(), span.id()), span.index()), reading) {
                 // Exporters deliver at least once: a duplicate span is the same operation.
                 (Some(earlier), _) if same(store, store.span(earlier), span) => {}
@@ -273,6 +302,11 @@ impl<'a> Reader<'a> {
                     rule.name
                 )
             }));
+        }
+        for (_, rule) in sight.iter().zip(rules).filter(|(sight, rule)| sight.matched && !rule.is_optional) {
+            let absent = rule.absent_attribute(store);
+            out.blind
+                .extend(absent.map(|key| format!("no span has `{key}`, which has a role in rule `{}`", rule.name)));
         }
         let idle = sight.iter().zip(rules).find(|(sight, rule)| !sight.matched && !rule.is_optional);
         out.idle = idle.map(|(_, rule)| rule.name.clone());
@@ -408,40 +442,67 @@ impl<'a> Reader<'a> {
             Made::Nothing => String::new(),
         };
         let read = |made: Made| match made {
-            Made::Native(any) => self.value(any),
-            Made::Text(text) => (self.parse)(&text).unwrap_or_else(|| Value::str(&text)),
-            Made::Nothing => Value::Nil,
+            Made::Native(any) => Some(self.value(any)),
+            Made::Text(text) => Some(self.numerals.value(&text, self.parse)),
+            Made::Nothing => None,
         };
         let make = |template| rule.make(template, self.store, span).map_err(words);
+
         let stated = make(4)?;
-        let is_disputed = is_error(span) && stated == Made::Nothing;
-        let disputed_output = make(3).ok().filter(|made| is_disputed && *made != Made::Nothing).map(read);
-        let status = match stated {
-            Made::Nothing => status(self.store, span, None)?,
-            made => named_status(&plain(made)).ok_or("expected the status ok, fail or info")?,
+        let output = rule.make(3, self.store, span).map(read);
+        let mut operation = RuledOperation {
+            function: plain(make(0)?),
+            input: read(make(2)?),
+            output: output.clone().unwrap_or_default(),
+            status: status(self.store, span, None)?,
+            status_word: (stated != Made::Nothing).then(|| plain(stated)),
+            has_ended: span.end() != 0,
+            is_refused: false,
         };
-        let completion = match status {
-            Status::Fail => Completion::Fail,
-            Status::Info => Completion::Info,
-            Status::Ok => match rule.make(3, self.store, span) {
-                Ok(made) => Completion::Ok(read(made)),
-                Err(Unmade::Missing(what)) => {
-                    dropped(span, &what)?;
-                    // Without its response, the outcome is unknown.
-                    Completion::Info
-                }
-                Err(unusable) => return Err(words(unusable)),
-            },
+        self.apply_roles(rule, span, &mut operation)?;
+
+        let is_disputed = is_error(span) && operation.status_word.is_none() && operation.status == Status::Info;
+        let disputed_output = if is_disputed { output.clone().unwrap_or_default() } else { None };
+        // A role may say that the key was absent, or that the condition failed.
+        let has_answer = operation.is_refused || matches!(operation.output, Some(Value::Nil | Value::Bool(false)));
+        let completion = match (operation.status, output) {
+            (Status::Fail, _) => Completion::Fail,
+            (Status::Info, _) => Completion::Info,
+            (Status::Ok, Err(Unmade::Missing(what))) if !has_answer => {
+                dropped(span, &what)?;
+                // Without its response, the outcome is unknown.
+                Completion::Info
+            }
+            (Status::Ok, Err(unusable)) if !has_answer => return Err(words(unusable)),
+            (Status::Ok, _) => Completion::Ok(operation.output.unwrap_or_default()),
         };
         let process = if rule.has(5) { plain(make(5)?) } else { self.process(span) };
         Ok(SpanOperation {
             process,
-            function: plain(make(0)?),
-            key: read(make(1)?),
-            input: read(make(2)?),
+            function: operation.function,
+            key: read(make(1)?).unwrap_or_default(),
+            input: operation.input.unwrap_or_default(),
             completion,
             disputed_output,
         })
+    }
+
+    fn apply_roles(&self, rule: &Rule, span: StoredSpan<'_>, operation: &mut RuledOperation) -> Result<(), String> {
+        let Some(roles) = &rule.roles else {
+            if let Some(word) = &operation.status_word {
+                operation.status = named_status(word).ok_or("expected the status ok, fail or info")?;
+            }
+            return Ok(());
+        };
+
+        let mut attributes = Vec::new();
+        for RoleAttribute { key, .. } in roles.attributes() {
+            match rules::find(self.store, span, &rules::alternatives(key)) {
+                Some(any) => attributes.push((Value::str(key), self.value(any))),
+                None => dropped(span, key)?,
+            }
+        }
+        roles.apply(operation, &Value::map(attributes)).map_err(|why| format!("rule `{}`: {why}", rule.name))
     }
 
     /// Whether a span without `causet.op.f` has other attributes of an operation, or lost some and is named like spans that
@@ -471,21 +532,26 @@ impl<'a> Reader<'a> {
         }
     }
 
-    /// An attribute as a value. Depth was bounded when the span was read.
+    /// An attribute as a value.
     fn value(&self, any: Any) -> Value {
+        self.value_by(any, &|text| self.numerals.value(text, self.parse))
+    }
+
+    /// An attribute as a value, with `of_text` for its strings. Depth was bounded when the span was read.
+    fn value_by(&self, any: Any, of_text: &dyn Fn(&str) -> Value) -> Value {
         let pairs = |rows: Rows| self.store.attributes().pairs(rows);
         let string = |sym| Value::str(self.store.text(sym));
         match any {
             Any::Empty => Value::Nil,
-            Any::Str(sym) => (self.parse)(self.store.text(sym)).unwrap_or_else(|| string(sym)),
+            Any::Str(sym) => of_text(self.store.text(sym)),
             Any::Bool(value) => Value::Bool(value),
             Any::Int(value) => Value::Int(value),
             Any::Double(value) => Value::float(value),
             Any::Bytes(id) => {
                 Value::list(self.store.attributes().bytes(id).iter().map(|&byte| Value::Int(byte.into())))
             }
-            Any::List(rows) => Value::list(pairs(rows).map(|(_, item)| self.value(item))),
-            Any::Map(rows) => Value::map(pairs(rows).map(|(key, item)| (string(key), self.value(item)))),
+            Any::List(rows) => Value::list(pairs(rows).map(|(_, item)| self.value_by(item, of_text))),
+            Any::Map(rows) => Value::map(pairs(rows).map(|(key, item)| (string(key), self.value_by(item, of_text)))),
         }
     }
 }

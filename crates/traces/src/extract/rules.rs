@@ -6,9 +6,11 @@
 //! that it is the last word. `{name}`, `{service}`, `{instance}` and `{span.kind}` are fields of the span. A template
 //! that is a single placeholder keeps the attribute's type.
 
+use super::roles::RuleRoles;
 use super::sets::{Convention, RuleText};
 use crate::store::{Any, Rows, SpanKind, SpanStore, StoredSpan};
 use globset::{Glob, GlobMatcher};
+use std::sync::Arc;
 
 /// The templates of a rule, in the order of [`RuleText::templates`].
 pub const TEMPLATES: [&str; 6] = ["f", "key", "input", "output", "status", "process"];
@@ -25,6 +27,7 @@ pub struct Rule {
     kind: Option<SpanKind>,
     attributes: Vec<(Vec<String>, GlobMatcher)>,
     templates: [Option<Vec<Part>>; 6],
+    pub(super) roles: Option<Arc<dyn RuleRoles>>,
     /// The built-in code that reads its spans instead of the templates.
     pub(super) convention: Option<Convention>,
 }
@@ -88,8 +91,38 @@ impl Rule {
             kind: text.kind.as_deref().map(kind).transpose().map_err(|message| (TEMPLATES.len(), message))?,
             attributes: text.attributes.iter().map(attribute).collect::<Result<_, _>>()?,
             templates,
+            roles: None,
             convention,
         })
+    }
+
+    /// The same rule with roles for attributes, and words for its status.
+    #[must_use]
+    pub fn with_roles(self, roles: Arc<dyn RuleRoles>) -> Self {
+        Self { roles: Some(roles), ..self }
+    }
+
+    /// Whether a built-in rule set reads its spans.
+    pub fn is_built_in(&self) -> bool {
+        self.convention.is_some()
+    }
+
+    /// Whether a filter, a template or a role names an attribute.
+    pub(super) fn reads(&self, key: &str) -> bool {
+        let has_key = |keys: &[String]| keys.iter().any(|own| own == key);
+        let mut parts = self.templates.iter().flatten().flatten();
+        let mut with_role = self.roles.iter().flat_map(|roles| roles.attributes());
+
+        self.attributes.iter().any(|(keys, _)| has_key(keys))
+            || parts.any(|part| matches!(part, Part::Place { keys, .. } if has_key(keys)))
+            || with_role.any(|attribute| has_key(&alternatives(&attribute.key)))
+    }
+
+    /// A condition or a version that no span of a store has.
+    pub(super) fn absent_attribute(&self, store: &SpanStore) -> Option<&str> {
+        let expected = self.roles.as_ref()?.attributes().iter().filter(|attribute| attribute.is_expected);
+        let mut keys = expected.map(|attribute| &*attribute.key);
+        keys.find(|keys| alternatives(keys).iter().all(|key| store.key(key).is_none()))
     }
 
     /// Whether the rule matches a span.
@@ -134,7 +167,7 @@ fn kind(text: &str) -> Result<SpanKind, String> {
     known.into_iter().find(|kind| kind.id() == text).ok_or_else(|| format!("no span kind `{text}`; {expected}"))
 }
 
-fn alternatives(keys: &str) -> Vec<String> {
+pub(super) fn alternatives(keys: &str) -> Vec<String> {
     keys.split('|').map(|key| key.trim().to_owned()).collect()
 }
 

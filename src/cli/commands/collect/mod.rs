@@ -355,10 +355,12 @@ fn serve(args: &Arguments, global: &Global, loaded: Option<&Loaded>) -> Result<u
         limits::end_with_sigterm(context).and_then(|()| limits::end_with_sighup(context))?;
         #[cfg(unix)]
         limits::survive_sigxfsz()?;
+        let mut context = context.clone();
         if let Some(loaded) = loaded {
             context.privacy().hide_attributes(&loaded.config.private.attributes.set);
+            context = context.with_reading(|reading| loaded.set_mappings(reading));
         }
-        let summaries = collector.run(context, &publish, |addresses| {
+        let summaries = collector.run(&context, &publish, |addresses| {
             if !global.quiet {
                 let stored = args.store.as_ref().map_or_else(
                     || "traces are not stored; --store DIR keeps them".to_owned(),
