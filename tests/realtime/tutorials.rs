@@ -200,6 +200,11 @@ fn from_a_test_of_a_store_to_a_counterexample() {
 }
 
 #[test]
+fn from_the_spans_of_a_versioned_store_to_a_lost_update() {
+    follow("spans", |folder, command| command.assert_result(&run(&mut folder.shell(&command.line))));
+}
+
+#[test]
 fn from_history_files_to_a_gate_and_a_baseline() {
     skip_without!(&["python3"]);
     follow("histories-ci", |folder, command| command.assert_result(&run(&mut folder.shell(&command.line))));
