@@ -53,7 +53,9 @@ pub use budget::Shrink;
 #[doc(hidden)]
 pub use doubt::Doubt;
 #[doc(hidden)]
-pub use query::{Caveat, PlainHistory, PromiseError, Promised, PromisedHistory, names, separate_starts};
+pub use query::{
+    Caveat, PlainHistory, PromiseError, Promised, PromisedHistory, SilentInstance, Surroundings, names, separate_starts,
+};
 pub use query::{ClockBounds, Clocks, CustomModel, HappensBefore, Prepared, Query, QueryError, Replay};
 pub use suggest::{no_such, suggest};
 pub use verdict::Outcome;

@@ -105,6 +105,8 @@ pub struct History {
     pending: usize,
     /// By process; empty if clocks are exact.
     slack: Vec<i64>,
+    /// By how much the corrections of any two clocks may differ.
+    skew: i64,
     /// By process: whether it orders no ties. Empty if all do.
     inferred: Vec<bool>,
     line_order: ties::LineOrderCache,
@@ -186,6 +188,8 @@ impl History {
             op.ret = if op.ret == OPEN { OPEN } else { op.ret.saturating_add(greatest).min(OPEN - 1) };
         }
         history.slack = corrections.iter().map(|(least, greatest)| greatest - least).collect();
+        let (least, greatest) = (corrections.iter().map(|it| it.0).min(), corrections.iter().map(|it| it.1).max());
+        history.skew = greatest.zip(least).map_or(0, |(greatest, least)| greatest.saturating_sub(least));
         history.plain = false;
         history
     }
@@ -238,10 +242,10 @@ impl History {
         }
     }
 
-    /// The same history if an operation that is no transaction had returned something else.
-    pub(crate) fn with_result(&self, index: u32, result: Value) -> Self {
+    /// The same history if some operations that are no transactions had returned something else.
+    pub(crate) fn with_results(&self, results: impl IntoIterator<Item = (u32, Value)>) -> Self {
         let mut history = self.clone();
-        history.all[index as usize].output = result;
+        results.into_iter().for_each(|(index, result)| history.all[index as usize].output = result);
         history
     }
 
@@ -259,6 +263,11 @@ impl History {
     /// How much longer than recorded the operations of a process take, because its clock is uncertain.
     pub(crate) fn slack(&self, process: u32) -> i64 {
         self.slack.get(process as usize).copied().unwrap_or(0)
+    }
+
+    /// By how much the recorded times of two processes may be wrong against each other.
+    pub(crate) fn skew(&self) -> i64 {
+        self.skew
     }
 
     /// Whether the clock of any process is uncertain.
@@ -370,6 +379,12 @@ impl History {
     #[doc(hidden)]
     pub fn recording(&self) -> &Recording {
         &self.recording
+    }
+
+    /// Whether an operation may have taken effect before some that were cut off.
+    pub(crate) fn began_before_excerpt(&self, index: u32) -> bool {
+        let call = self.time_ns(index as usize).map_or(self.operation(index).call, |(call, _)| call);
+        self.recording.since.is_some_and(|since| call < since)
     }
 
     /// Marks a history that has only a sample of the operations.

@@ -52,6 +52,11 @@ impl Loss {
 pub struct Recording {
     /// Whether earlier operations were cut off, so that a stated start no longer applies.
     pub is_excerpt: bool,
+    /// The time at which they were cut off, if the user has chosen it.
+    pub since: Option<i64>,
+    /// By position: when an operation returned that began before that time. It counts as pending, since it may have taken effect
+    /// before those that were cut off.
+    pub crossing: Arc<BTreeMap<u64, i64>>,
     /// Whether the operations are commands of a server such as Redis: values are its raw bytes, and keys may expire.
     pub is_cache: bool,
     /// The keys in such a server, if the history has other operations too.
@@ -78,6 +83,7 @@ impl Recording {
     pub(crate) fn of_keys<'k>(&self, keys: impl IntoIterator<Item = &'k Value>) -> Self {
         Self {
             cache_keys: keys.into_iter().filter(|key| self.cache_keys.contains(key)).cloned().collect(),
+            crossing: Arc::default(),
             hosts: BTreeMap::new(),
             losses: Vec::new(),
             losses_by_key: BTreeMap::new(),

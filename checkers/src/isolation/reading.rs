@@ -288,7 +288,8 @@ impl<'h> Reading<'h> {
             self.note(Oddity::Unwritten { key, value }, reader);
             return None;
         }
-        if !is_known && value != NIL {
+        // In a running system, each row has a start of its own.
+        if !is_known && value != NIL && !self.made.history.begins_late() {
             self.assume_initial(key, value);
         }
         self.made.versions[initial as usize].value = value;
@@ -450,7 +451,8 @@ fn read_trunk(reading: &mut Reading<'_>, read: &ListRead<'_>, is_placed: &mut Ve
             }
             continue;
         }
-        written = true;
+        // An append that was running when the excerpt began may have come before older ones.
+        written |= !reading.made.history.began_before_excerpt(reading.made.span(writer).operation);
         match &mut reading.made.fates[writer as usize] {
             Fate::Aborted => aborted = aborted.or(Some(version)),
             fate => {

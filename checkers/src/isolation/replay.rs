@@ -6,7 +6,7 @@
 
 use super::levels::LevelScope;
 use super::transactions::{NONE, Transactions};
-use crate::history::{Action, LIST, NIL, Status, Step, Steps, Value};
+use crate::history::{Action, LIST, NIL, Status, Step, Value};
 
 /// A transaction reads at its start, and its writes take effect at its commit.
 #[derive(Clone, Copy, Debug)]
@@ -80,7 +80,7 @@ fn executes(transactions: &Transactions<'_>, events: &[Event]) -> bool {
             match (event, step.action) {
                 (Event::Start(_), Action::Read) => {
                     let own = if *writer == transaction { &own[..] } else { &[] };
-                    if is_recorded && !returns(steps, step, transactions.start, committed, own) {
+                    if is_recorded && !returns(transactions, step, committed, own) {
                         return false;
                     }
                 }
@@ -101,7 +101,8 @@ fn executes(transactions: &Transactions<'_>, events: &[Event]) -> bool {
 }
 
 /// Whether a read is right after these committed writes and its transaction's own.
-fn returns(steps: &Steps, read: &Step, initial: &Value, committed: &[u32], own: &[u32]) -> bool {
+fn returns(transactions: &Transactions<'_>, read: &Step, committed: &[u32], own: &[u32]) -> bool {
+    let steps = transactions.history.steps();
     let key = &steps.keys[read.key as usize];
     if key.has(Action::Append) {
         let items = if read.value == NIL { &[] } else { steps.lists.get(read.value & !LIST) };
@@ -110,10 +111,17 @@ fn returns(steps: &Steps, read: &Step, initial: &Value, committed: &[u32], own: 
     match own.last().or(committed.last()) {
         Some(&value) => value == read.value,
         None if key.initial.is_some() => key.initial == Some(read.value),
+        // In a running system, each row has a start of its own.
+        None if transactions.history.begins_late()
+            && read.value != NIL
+            && transactions.keys[read.key as usize].is_known =>
+        {
+            read.value == transactions.version(transactions.keys[read.key as usize].initial).value
+        }
         None => {
             let value = steps.value(read.value);
             // A key that nobody writes may be a list.
-            value == *initial || !key.has(Action::Write) && value.as_list().is_some_and(<[Value]>::is_empty)
+            value == *transactions.start || !key.has(Action::Write) && value.as_list().is_some_and(<[Value]>::is_empty)
         }
     }
 }

@@ -40,7 +40,7 @@ impl ModelEntry {
     /// # Errors
     /// The option that is wrong, and what was expected.
     pub fn stream(&self, options: &Options<'_>, limit: usize) -> Result<Box<dyn AnyStream>, BadOption> {
-        (self.build)(options).map(|model| model.stream(limit))
+        (self.build)(options).map(|model| model.stream(limit).expect("the registry builds plain models"))
     }
 
     pub(crate) fn function(&self, name: &str) -> Option<&'static FunctionDoc> {

@@ -3,7 +3,9 @@
 use crate::budget::Stop;
 use crate::history::{History, Value};
 use crate::search::{AnyStream, Stream};
-use crate::specification::{Access, Call, Model, Refused, Replayed, Transitions, Unsupported, call, execute, prepare};
+use crate::specification::{
+    Access, Call, Model, Refused, Replayed, Transitions, Unsupported, call, execute, prepare, prepare_unknown,
+};
 use crate::verdict::CauseKind;
 use std::any::Any;
 
@@ -19,6 +21,23 @@ pub trait AnyModel: Send + Sync {
         indices: &[u32],
         stop: &Stop,
     ) -> Result<(Vec<u32>, Transitions<'m>), Refused>;
+
+    /// The same from an unknown state ([`Model::unknown`], or else [`Model::after`]).
+    #[doc(hidden)]
+    fn prepare_unknown<'m>(
+        &'m self,
+        history: &History,
+        indices: &[u32],
+        stop: &Stop,
+    ) -> Result<(Vec<u32>, Transitions<'m>), Refused> {
+        self.prepare(history, indices, stop)
+    }
+
+    /// Whether it has [`Model::unknown`].
+    #[doc(hidden)]
+    fn has_unknown(&self) -> bool {
+        false
+    }
 
     /// Applies the operations on one object in this order.
     #[doc(hidden)]
@@ -61,8 +80,10 @@ pub trait AnyModel: Send + Sync {
     /// The model, for fast methods that depend on its concrete type.
     fn as_any(&self) -> &dyn Any;
 
-    /// Checks operations as they are recorded ([`Stream::from_unknown`]).
-    fn stream(self: Box<Self>, limit: usize) -> Box<dyn AnyStream>;
+    /// Checks operations as they are recorded ([`Stream::from_unknown`]); `None` if it needs a whole history.
+    fn stream(self: Box<Self>, _limit: usize) -> Option<Box<dyn AnyStream>> {
+        None
+    }
 }
 
 impl<M: Model> AnyModel for M {
@@ -73,6 +94,19 @@ impl<M: Model> AnyModel for M {
         stop: &Stop,
     ) -> Result<(Vec<u32>, Transitions<'m>), Refused> {
         prepare(self, history, indices, stop)
+    }
+
+    fn prepare_unknown<'m>(
+        &'m self,
+        history: &History,
+        indices: &[u32],
+        stop: &Stop,
+    ) -> Result<(Vec<u32>, Transitions<'m>), Refused> {
+        prepare_unknown(self, history, indices, stop)
+    }
+
+    fn has_unknown(&self) -> bool {
+        self.unknown().is_some()
     }
 
     fn execute(&self, history: &History, order: &[u32], is_exhaustive: bool, stop: &Stop) -> Replayed {
@@ -108,8 +142,8 @@ impl<M: Model> AnyModel for M {
         self
     }
 
-    fn stream(self: Box<Self>, limit: usize) -> Box<dyn AnyStream> {
-        Box::new(Stream::from_unknown(*self, limit))
+    fn stream(self: Box<Self>, limit: usize) -> Option<Box<dyn AnyStream>> {
+        Some(Box::new(Stream::from_unknown(*self, limit)))
     }
 }
 

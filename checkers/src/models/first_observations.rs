@@ -1,8 +1,8 @@
 //! The start states that the first operations on a key or register can tell apart.
 //!
 //! A key may have held anything before the recording, but only the operations up to its first completed read or write can see
-//! that state. So a few states stand for all: absent, each value that those operations observed, and one value that nobody
-//! observed. In `get → 1, put 2, get → 1`, nothing had written 1 before the first read, so the key can only have started as 1.
+//! that state. So a few states stand for all: absent, and each value that those operations observed, unless one of them
+//! tells only that there was a value. In `get → 1, put 2, get → 1`, nothing had written 1 before the first read, so the key can only have started as 1.
 
 use super::{Access, AnyModel};
 use crate::history::{History, OPEN, Status, Value};
@@ -14,8 +14,8 @@ use std::collections::BTreeSet;
 pub(crate) enum Start {
     Absent,
     Holding(Value),
-    /// Present, with a value that no operation shows.
-    Unobserved,
+    /// Any state. It is a candidate where an operation can tell that the key had a value, but not which.
+    Unknown,
 }
 
 /// What the operations on one key say about its start.
@@ -65,7 +65,7 @@ impl FirstObservations {
         found.candidates.retain(|start| match start {
             Start::Absent => true,
             Start::Holding(value) => !key.is_written_first(value),
-            Start::Unobserved => false,
+            Start::Unknown => false,
         });
         if found.candidates.is_empty() {
             found.candidates.push(Start::Absent);
@@ -170,7 +170,7 @@ impl<'a> Key<'a> {
                     candidates.extend(stems.into_iter().chain([value]).map(|value| self.start_showing(value)));
                 }
                 // A result such as "the key existed" or "the comparison failed" does not show the value.
-                None if !op.output.is_nil() || function(index) == "setnx" => drop(candidates.insert(Start::Unobserved)),
+                None if !op.output.is_nil() || function(index) == "setnx" => drop(candidates.insert(Start::Unknown)),
                 None => {}
             }
         }

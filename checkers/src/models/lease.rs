@@ -47,8 +47,12 @@ pub struct State {
     granted: i64,
     /// The largest token that the resource has accepted.
     fence: i64,
-    value: Value,
+    /// `None` if it is unknown.
+    value: Option<Value>,
 }
+
+/// Holds a lease from before the recording. A lease may expire at any moment, so this also stands for a free one.
+const ANYONE: u32 = u32::MAX;
 
 pub(super) static ENTRY: ModelEntry = ModelEntry {
     id: "lease",
@@ -141,6 +145,7 @@ impl State {
     /// The state if the claim is that of the current lease; a token that was unknown is then known.
     fn held_by(&self, claim: Claim) -> Option<Self> {
         match (self.holder?, claim) {
+            ((ANYONE, token), Claim::Process(caller)) => Some(Self { holder: Some((caller, token)), ..self.clone() }),
             ((process, _), Claim::Process(caller)) => (process == caller).then(|| self.clone()),
             ((_, Some(own)), Claim::Token(token)) => (own == token).then(|| self.clone()),
             ((process, None), Claim::Token(token)) => (token > self.granted).then(|| Self {
@@ -157,7 +162,10 @@ impl State {
 
     /// The state after a claim was refused: if it was that of the current lease, the lease had expired.
     fn refusing(&self, claim: Claim) -> Self {
-        let is_certain = matches!(claim, Claim::Process(_)) || self.holder.is_some_and(|(_, token)| token.is_some());
+        let is_certain = self.holder.is_some_and(|(process, token)| match claim {
+            Claim::Process(_) => process != ANYONE,
+            Claim::Token(_) => token.is_some(),
+        });
         if is_certain && self.held_by(claim).is_some() { self.ended() } else { self.clone() }
     }
 }
@@ -192,7 +200,11 @@ impl Model for Lease {
     }
 
     fn initial(&self) -> State {
-        State { holder: None, granted: -1, fence: -1, value: Value::Nil }
+        State { holder: None, granted: -1, fence: -1, value: Some(Value::Nil) }
+    }
+
+    fn unknown(&self) -> Option<State> {
+        Some(State { holder: Some((ANYONE, None)), value: None, ..self.initial() })
     }
 
     fn step(&self, state: &State, op: &Op, next: &mut Vec<State>) {
@@ -212,11 +224,21 @@ impl Model for Lease {
             Op::Write(token, ref value, is_done) => {
                 let allowed = if self.needs_holder { state.held_by(Claim::Token(token)) } else { Some(state.clone()) };
                 let accepted = allowed.filter(|state| token >= state.fence);
-                let written = accepted.map(|state| State { fence: token, value: value.clone(), ..state });
+                let written = accepted.map(|state| State { fence: token, value: Some(value.clone()), ..state });
                 written.or_else(|| is_done.is_none().then(|| state.clone()))
             }
-            Op::Read(ref seen) => seen.as_ref().is_none_or(|seen| *seen == state.value).then(|| state.clone()),
+            Op::Read(None) => Some(state.clone()),
+            Op::Read(Some(ref seen)) => {
+                let fits = state.value.as_ref().is_none_or(|value| value == seen);
+                fits.then(|| State { value: Some(seen.clone()), ..state.clone() })
+            }
         });
+    }
+
+    fn after(&self, op: &Op) -> Option<Vec<State>> {
+        let mut after = Vec::new();
+        self.step(&self.unknown()?, op, &mut after);
+        after.iter().all(|state| state.value.is_some()).then_some(after)
     }
 
     fn is_pure(&self, op: &Op) -> bool {
@@ -234,6 +256,9 @@ impl Model for Lease {
             None if state.granted < 0 => "free".to_owned(),
             None => format!("free after token {}", state.granted),
         };
-        if state.fence < 0 { lease } else { format!("{lease} (token {} wrote {})", state.fence, state.value) }
+        match state.value.as_ref().filter(|_| state.fence >= 0) {
+            Some(value) => format!("{lease} (token {} wrote {value})", state.fence),
+            None => lease,
+        }
     }
 }

@@ -63,9 +63,9 @@ pub enum Effect {
 /// An operation of a [`ConcurrentMap`]: it needs `test`, and has its `effect` if `guard` holds too.
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub struct Op {
-    test: Test,
-    guard: Test,
-    effect: Effect,
+    pub(super) test: Test,
+    pub(super) guard: Test,
+    pub(super) effect: Effect,
 }
 
 /// The operations that tell a map from a `kv`.
@@ -242,7 +242,7 @@ impl ConcurrentMap {
         }
     }
 
-    fn passes(&self, state: &Option<Value>, test: &Test) -> bool {
+    pub(super) fn passes(&self, state: &Option<Value>, test: &Test) -> bool {
         let reads = |value: &Value| match state {
             Some(own) => own == value,
             None => *value == self.absent || self.has_flags && value.is_nil(),

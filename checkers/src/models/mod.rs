@@ -21,6 +21,7 @@ mod fifo_queue;
 mod first_observations;
 mod kafka;
 mod key_range;
+mod keyed;
 mod kv;
 mod lease;
 mod list;
@@ -40,10 +41,10 @@ mod stack;
 mod start;
 pub(crate) mod store;
 mod unique_ids;
+mod unknown;
 mod unordered_queue;
 mod values;
 mod versioned;
-mod warm;
 mod word_count;
 
 #[doc(hidden)]
@@ -66,6 +67,7 @@ pub use fenced_lock::FencedLock;
 pub use fifo_queue::FifoQueue;
 pub(crate) use first_observations::{FirstObservations, Start};
 pub(crate) use kafka::{Kafka, LogStep, log_key, log_steps};
+pub(crate) use keyed::{KeyModels, WarmKv};
 pub use kv::Kv;
 pub(crate) use kv::Op as KvOp;
 #[doc(hidden)]
@@ -86,11 +88,11 @@ pub use set::Set;
 pub use stack::Stack;
 pub use start::Guess;
 pub use unique_ids::UniqueIds;
+pub(crate) use unknown::{FromUnknown, OlderElements};
 pub(crate) use unordered_queue::UnorderedQueue;
 pub(crate) use versioned::VersionSurvey;
 #[doc(hidden)]
 pub use versioned::VersionedKv;
-pub(crate) use warm::{WarmKeys, WarmKv};
 pub use word_count::WordCount;
 
 /// The registry of all models.

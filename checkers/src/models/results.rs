@@ -96,6 +96,10 @@ impl<M: Model> Model for WithResults<M> {
         self.model.initial()
     }
 
+    fn unknown(&self) -> Option<M::State> {
+        self.model.unknown()
+    }
+
     fn step(&self, state: &M::State, op: &M::Op, next: &mut Vec<M::State>) {
         self.model.step(state, op, next);
     }

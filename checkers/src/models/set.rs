@@ -180,10 +180,13 @@ impl Model for Set {
         }
     }
 
+    fn unknown(&self) -> Option<Members> {
+        Some(Members { present: Vec::new(), absent: Some(Vec::new()) })
+    }
+
     fn after(&self, op: &Op) -> Option<Vec<Members>> {
-        let (mut next, unknown) = (Vec::new(), Members { present: Vec::new(), absent: Some(Vec::new()) });
-        self.step(&unknown, op, &mut next);
-        Some(next)
+        let Op::Read(Some(seen)) = op else { return None };
+        Some(Vec::from_iter(self.unknown()?.seen_as(seen)))
     }
 
     fn is_pure(&self, op: &Op) -> bool {

@@ -2,9 +2,12 @@
 //!
 //! Operations are checked once all that were called before are known. Only those that run are then kept, and the possible
 //! states; what is too much for that is counted, and the state is unknown again.
+//!
+//! If clocks may differ, a second follower lets each operation return that much later. Only its violations are real. What fails only
+//! by the recorded times counts as not checked.
 
 use super::operation::LiveOperation;
-use crate::history::{History, HistoryBuilder, Value};
+use crate::history::{History, HistoryBuilder, OPEN, Value};
 use crate::models::{Call, ModelEntry, Options, Unsupported};
 use crate::properties::linearizability::refused;
 use crate::search::{AnyStream, Settled, Ticket};
@@ -30,14 +33,26 @@ pub(super) struct Follower {
     recent: BTreeMap<Ticket, LiveOperation>,
     skipped: u64,
     pub(super) size: usize,
+    /// How much later than recorded its operations return.
+    slack: i64,
+    lenient: Option<Box<Self>>,
 }
 
 impl Follower {
-    /// Begins at a time after which every return is known.
-    pub(super) fn new(model: &'static ModelEntry, options: &[(String, Value)], begin: i64) -> Result<Self, String> {
-        let stream = model.stream(&Options(options), ORDERS);
-        let stream = stream.map_err(|(name, expected)| format!("option `{name}` must be {expected}"))?;
-        Ok(Self { model, stream, until: begin, recent: BTreeMap::new(), skipped: 0, size: 0 })
+    /// Begins at a time after which every return is known. Clocks may differ by `skew`.
+    pub(super) fn new(
+        model: &'static ModelEntry,
+        options: &[(String, Value)],
+        begin: i64,
+        skew: i64,
+    ) -> Result<Self, String> {
+        let with_slack = |slack: i64| {
+            let stream = model.stream(&Options(options), ORDERS);
+            let stream = stream.map_err(|(name, expected)| format!("option `{name}` must be {expected}"))?;
+            let (until, recent) = (begin.saturating_add(slack), BTreeMap::new());
+            Ok::<_, String>(Self { model, stream, until, recent, skipped: 0, size: 0, slack, lenient: None })
+        };
+        Ok(Self { lenient: (skew > 0).then(|| with_slack(skew)).transpose()?.map(Box::new), ..with_slack(0)? })
     }
 
     /// Whether an operation should have been checked already.
@@ -52,7 +67,16 @@ impl Follower {
         mut operations: Vec<LiveOperation>,
         end: i64,
     ) -> Result<Option<(History, Verdict)>, Unsupported> {
+        if let Some(lenient) = &mut self.lenient
+            && let Some(violation) = lenient.follow(key, operations.clone(), end)?
+        {
+            return Ok(Some(violation));
+        }
+
         operations.retain(|operation| !operation.has_failed(self.model));
+        for operation in operations.iter_mut().filter(|operation| operation.has_returned()) {
+            operation.ret = operation.ret.saturating_add(self.slack).min(OPEN - 1);
+        }
         let (late, mut new): (Vec<_>, Vec<_>) = operations.into_iter().partition(|operation| self.is_late(operation));
         let has_late = !late.is_empty();
         for operation in late {
@@ -76,8 +100,10 @@ impl Follower {
         }
         self.settle(&mut returns, end.saturating_add(1))?;
         self.until = self.until.max(end);
-        if let Settled::Violated(ticket, states) = self.stream.settled() {
-            return Ok(Some(self.violation(key, ticket, states)));
+        match self.stream.settled() {
+            Settled::Violated(..) if self.lenient.is_some() => self.stream.forget(),
+            Settled::Violated(ticket, states) => return Ok(Some(self.violation(key, ticket, states))),
+            Settled::Holds(_) => {}
         }
         self.tidy();
         Ok(None)
@@ -123,6 +149,7 @@ impl Follower {
             is_kept
         });
         self.size = self.stream.size() + self.recent.values().map(LiveOperation::size).sum::<usize>();
+        self.size += self.lenient.as_ref().map_or(0, |lenient| lenient.size);
     }
 
     /// How many operations were too many to check, since the last call.
@@ -138,7 +165,10 @@ impl Follower {
         let after = self.recent.range(failed..).filter(|(_, one)| one.call <= end);
         let shown: BTreeMap<&Ticket, &LiveOperation> = before.chain(after).collect();
         let mut builder = HistoryBuilder::new();
-        shown.values().for_each(|operation| operation.record(&mut builder, key, false));
+        for &operation in shown.values() {
+            let ret = operation.ret - if operation.has_returned() { self.slack } else { 0 };
+            LiveOperation { ret, ..operation.clone() }.record(&mut builder, key, false);
+        }
         let history = builder.finish();
         let failed_at = shown.keys().position(|ticket| **ticket == failed).map(|at| at as u32);
         let was = match &states[..] {

@@ -32,6 +32,11 @@ pub trait Reporter {
     fn has_exact_clocks(&self) -> bool {
         true
     }
+    /// By how many nanoseconds the user has said that clocks may differ.
+    #[doc(hidden)]
+    fn clock_uncertainty(&self) -> i64 {
+        0
+    }
 }
 
 /// What a [`Monitor`](super::Monitor) found.

@@ -6,7 +6,7 @@
 //! unknown: the orders that are left may need a clock that is fast at one operation and slow at another.
 
 use super::excuses::Admitted;
-use super::{Prepared, Query, QueryError};
+use super::{Prepared, Query, QueryError, Surroundings};
 use crate::history::{History, OPEN};
 use crate::order::Sort;
 use crate::properties::{self, PropertyEntry, TimeUse, implies};
@@ -73,11 +73,22 @@ impl Prepared<'_> {
     /// # Errors
     /// [`QueryError::UnknownProperty`] and [`QueryError::UnknownProcess`].
     pub fn check_with_clocks(&self, property: &str, clocks: &Clocks) -> Result<Outcome, QueryError> {
+        self.check_among(property, clocks, None)
+    }
+
+    /// The same with what the spans around the operations show.
+    #[doc(hidden)]
+    pub fn check_among(
+        &self,
+        property: &str,
+        clocks: &Clocks,
+        spans: Option<&dyn Surroundings>,
+    ) -> Result<Outcome, QueryError> {
         if *clocks == Clocks::Exact {
-            return self.check_admitting(property, Admitted::All);
+            return self.check_admitting(property, Admitted::All(spans));
         }
 
-        let exact = self.check(property)?;
+        let exact = self.check_admitting(property, Admitted::AllButSkew(spans))?;
         let (ranges, known) = match clocks {
             Clocks::Within(bounds) => (bounds.ranges(self.history)?, Vec::new()),
             Clocks::Measured(most) => measured(most),
@@ -96,7 +107,7 @@ impl Prepared<'_> {
         }
         let again = |history: &History| {
             let query = Query { model: Some(self.model()), ..self.query.clone() };
-            self.again(history, &query).and_then(|prepared| prepared.check(property))
+            self.again(history, &query).and_then(|it| it.check_admitting(property, Admitted::AllButSkew(spans)))
         };
         if *clocks == Clocks::Auto {
             let violated = |nanos| again(&self.history.with_uncertain_clocks(nanos)).ok().filter(is_violated);

@@ -35,7 +35,7 @@ static ENTRY: ModelEntry = ModelEntry {
 /// ```
 #[derive(Clone)]
 pub struct CustomModel {
-    build: Arc<dyn Fn() -> Box<dyn AnyModel> + Send + Sync>,
+    pub(super) build: Arc<dyn Fn() -> Box<dyn AnyModel> + Send + Sync>,
     objects: Option<Arc<[Object]>>,
     /// Whether the model needs only an operation's call, and not its index, key, times or fields.
     pub(super) needs_only_call: fn(&dyn AnyModel, &History, u32) -> bool,
@@ -78,18 +78,19 @@ impl CustomModel {
         };
         let covered: usize = objects.iter().map(|(_, indices)| indices.len()).sum();
         assert_eq!(covered, history.len(), "every operation has a partition");
-        let (options, recorded, transactions, trials) = Default::default();
-        let (model, custom) = ((self.build)(), Some(self.clone()));
+        let (options, recorded, first_reads, starts, transactions, trials) = Default::default();
+        let (entry, model, custom) = (&ENTRY, (self.build)().into(), Some(self.clone()));
         Prepared {
             history,
             query,
-            entry: &ENTRY,
+            entry,
             options,
             model,
             custom,
             objects,
             recorded,
-            starts: None,
+            first_reads,
+            starts,
             transactions,
             trials,
         }

@@ -2,20 +2,21 @@
 //!
 //! A read of a value that nobody wrote may have seen what was there before the recording began. So a violation is only
 //! excused, as unknown, if an initial value explains its key. Each model proposes the values that are legal
-//! for it; a value that stands for a lost or a failed update is not. Keys and registers in traces need no excuse: see [`super::starts`].
+//! for it; a value that stands for a lost or a failed update is not. Traces have [`super::starts`] instead, except for listings and
+//! the levels that need a number for the start of a counter.
 
-use super::replay::AssumedStart;
+use super::Prepared;
 use super::rounds::AFTER_VIOLATION;
-use super::{Prepared, build};
 use crate::budget::{Budget, Shrink, Stop};
 use crate::history::Value;
 use crate::models::store::{CONTENTS, Store, first_contents};
-use crate::models::{AnyModel, Guess, ModelEntry, Options};
+use crate::models::{AnyModel, Guess, KeyModels, ModelEntry, Options};
 use crate::order::Sort;
 use crate::properties::{self, Decide, PropertyEntry};
 use crate::verdict::{Because, Cause, CauseKind, Counterexample, Outcome, Verdict};
 use crate::vocabulary::is_unset;
 use std::collections::BTreeMap;
+use std::sync::Arc;
 
 /// The maximum number of keys whose initial values are tried one by one.
 const MAX_SEPARATE_KEYS: usize = 64;
@@ -26,7 +27,7 @@ type StartOption = (&'static str, Guess);
 /// An outcome, with the starts that it assumes for some keys.
 struct Started {
     outcome: Outcome,
-    starts: BTreeMap<Value, AssumedStart>,
+    starts: BTreeMap<Value, Arc<dyn AnyModel>>,
 }
 
 impl From<Outcome> for Started {
@@ -88,7 +89,7 @@ impl Prepared<'_> {
     /// Lets replays begin as the verdict on linearizability does.
     fn adopt(&self, property: &PropertyEntry, Started { outcome, starts }: Started) -> Outcome {
         if property.id == properties::linearizability::ENTRY.id {
-            self.recorded.assumed_starts.extend(starts);
+            self.starts.revised().extend(starts);
         }
         outcome
     }
@@ -197,7 +198,8 @@ impl Prepared<'_> {
             (Some(start), outcome) => {
                 let premise =
                     format!("the initial value is not recorded; {start} explains the first reads, but not this");
-                let starts = self.keys().map(|key| (key.clone(), AssumedStart::Stated { name, value: start.clone() }));
+                let starts = self.starting_with(name, &start).into_iter();
+                let starts = starts.flat_map(|model| self.keys().map(move |key| (key.clone(), model.clone())));
                 Started { outcome: outcome.premised("initial-value", &premise), starts: starts.collect() }
             }
             (None, outcome) => outcome.into(),
@@ -236,14 +238,9 @@ impl Prepared<'_> {
     }
 
     /// A violation is already known, so hard objects must not delay the result.
-    fn budget_of_guess(&self) -> Budget {
+    pub(super) fn budget_of_guess(&self) -> Budget {
         let steps = self.query.budget.steps.map_or(AFTER_VIOLATION, |steps| steps.min(AFTER_VIOLATION));
         Budget { steps: Some(steps), ..self.query.budget.clone() }
-    }
-
-    pub(super) fn starting_with(&self, name: &str, start: &Value) -> Option<Box<dyn AnyModel>> {
-        let options: Vec<_> = self.options.iter().cloned().chain([(name.to_owned(), start.clone())]).collect();
-        build(self.entry, Options(&options), self.history).ok()
     }
 
     /// The outcome of a guess with the counterexamples that the query asks for, unless the check is stopped first.
@@ -300,15 +297,18 @@ impl Prepared<'_> {
         // Explaining the violation may have used up the time, and that must not cost the verdict.
         let budget = Budget { stop: Stop::new(), ..self.budget_of_guess() };
 
-        let (starts, model) = self.resolve_starts(&|key| !is_local || is_violated(key), &budget);
-        if model.warm.is_empty() {
+        let (first_reads, starts) = self.resolve_starts(&|key| !is_local || is_violated(key), &budget);
+        if starts.is_empty() {
             return outcome.into();
         }
 
-        let mut warm = self.only(self.keys().filter(|key| !is_local || model.warm.contains_key(key)));
-        warm.model = Box::new(model);
-        let resolved = warm.for_all_starts(&starts, warm.judge(property, &*warm.model, &budget));
+        let warm = self.only(self.keys().filter(|key| !is_local || starts.contains_key(key)));
+        let model = KeyModels { shared: self.model.clone(), own: starts.clone() };
+        let resolved = warm.judge(property, &model, &budget);
         let mut examples = if let Verdict::Violated(found) = resolved.verdict { found } else { Vec::new() };
+        let is_undecided = |&index: &u32| first_reads.is_undecided(&self.history.operation(index).key);
+        examples.retain(|example| !example.operations.iter().any(is_undecided));
+        examples.iter_mut().for_each(|example| self.add_premise(&first_reads, property.id, example));
         if let Verdict::Violated(found) = &outcome.verdict {
             let is_cold = |key: &Value| warm.objects.binary_search_by(|object| object.0.cmp(key)).is_err();
             examples.extend(found.iter().filter(|example| is_cold(&example.partition)).cloned());
@@ -324,8 +324,7 @@ impl Prepared<'_> {
         } else {
             Outcome { verdict: Verdict::Violated(examples), violated, ..outcome }
         };
-        let starts = starts.by_key().map(|(key, start)| (key.clone(), AssumedStart::Resolved(start.clone())));
-        Started { outcome, starts: starts.collect() }
+        Started { outcome, starts }
     }
 
     /// The outcome if each key may have had a value of its own.
@@ -370,19 +369,23 @@ impl Prepared<'_> {
     /// The same query on some of the keys, in ascending order.
     fn only<'k>(&self, keys: impl IntoIterator<Item = &'k Value>) -> Prepared<'_> {
         let places = keys.into_iter().filter_map(|key| self.objects.binary_search_by(|object| object.0.cmp(key)).ok());
-        Prepared {
-            history: self.history,
-            query: self.query,
-            entry: self.entry,
-            options: self.options.clone(),
-            model: build(self.entry, Options(&self.options), self.history).expect("these options were accepted"),
-            custom: None,
-            objects: places.map(|at| self.objects[at].clone()).collect(),
-            recorded: Default::default(),
-            starts: None,
-            transactions: Default::default(),
-            trials: Default::default(),
-        }
+        self.variant(self.history, places.map(|at| self.objects[at].clone()).collect(), self.model.clone())
+    }
+
+    /// A weaker level may let a read see a later write, so it can hold from an empty store although real time rules that out.
+    pub(super) fn unless_valid_if_empty(
+        &self,
+        property: &'static PropertyEntry,
+        outcome: Outcome,
+        budget: &Budget,
+    ) -> Outcome {
+        let is_weaker = property.id != properties::linearizability::ENTRY.id && !outcome.violated.is_empty();
+        let Some(keys) = self.model.as_any().downcast_ref::<KeyModels>().filter(|_| is_weaker) else { return outcome };
+
+        let empty = KeyModels { shared: keys.shared.clone(), own: self.redis_models(true) };
+        let model: &dyn AnyModel = if empty.own.is_empty() { &*keys.shared } else { &empty };
+        let if_empty = self.judge_with(property, model, Shrink::Off, budget);
+        if if_empty.violated.is_empty() { if_empty } else { outcome }
     }
 }
 

@@ -4,7 +4,7 @@
 //! counts, the read can't have seen that write. An aborted transaction has no effect, so the history is judged without it.
 
 use super::Prepared;
-use super::partial::{extended, renumber};
+use super::excerpt::{excerpt, renumber};
 use crate::Query;
 use crate::budget::Budget;
 use crate::history::{Period, Status};
@@ -65,7 +65,7 @@ impl Prepared<'_> {
     fn judge_without(&self, removed: &[u32], property: &'static PropertyEntry, budget: &Budget) -> Option<Outcome> {
         let all = 0..(self.history.len() + self.history.failed()) as u32;
         let kept: Vec<u32> = all.filter(|index| !removed.contains(index)).collect();
-        let history = extended(self.history, &[], &kept, Period::default())?;
+        let history = excerpt(self.history, &kept, Period::default())?;
 
         let query = Query { model: Some(self.entry.id), options: &self.options, ..self.query.clone() };
         let rest = self.again(&history, &query).ok()?;

@@ -5,7 +5,7 @@
 //!
 //! | step | what it does | modules |
 //! |---|---|---|
-//! | settle | runs the property's method from each possible start, or asks other levels | [`starts`], [`initial`], [`partial`], [`recorded`], [`lattice`] |
+//! | settle | runs the property's method from each possible start, or asks other levels | [`starts`], [`initial`], [`recorded`], [`lattice`] |
 //! | weigh excuses | withholds what a gap in the recording could explain | [`excuses`] |
 //! | conclude | names each anomaly, and makes its counterexample a proof | [`anomalies`], [`proof`] |
 
@@ -14,7 +14,9 @@ mod clocks;
 mod custom;
 mod digested;
 mod documents;
+mod excerpt;
 mod excuses;
+mod first_reads;
 mod happens_before;
 mod infer;
 mod initial;
@@ -22,7 +24,6 @@ mod lattice;
 mod left_over;
 pub mod names;
 mod objects;
-mod partial;
 mod promises;
 mod proof;
 mod questions;
@@ -35,6 +36,7 @@ mod rounds;
 mod shapes;
 mod spelling;
 mod starts;
+mod surroundings;
 mod transactions;
 mod turns;
 mod warnings;
@@ -49,6 +51,8 @@ pub use promises::{PromiseError, Promised, PromisedHistory};
 #[doc(hidden)]
 pub use redis::PlainHistory;
 pub use replay::Replay;
+#[doc(hidden)]
+pub use surroundings::{SilentInstance, Surroundings};
 pub use warnings::Caveat;
 
 use crate::budget::{Budget, Shrink};
@@ -56,7 +60,7 @@ use crate::explain::{Style, text};
 use crate::history::{History, Value};
 use crate::isolation::IsolationAnalysis;
 use crate::models::store::{CONTENTS, Store};
-use crate::models::{self, AnyModel, Model, ModelEntry, Options, Unsupported};
+use crate::models::{self, AnyModel, KeyModels, Model, ModelEntry, Options, Unsupported};
 use crate::properties::{
     self, Decide, Object, PropertyEntry, Standing, Subject, invariants, linearizability, strongest,
 };
@@ -69,7 +73,7 @@ use recorded::Recorded;
 use rounds::decide_all;
 use std::collections::BTreeMap;
 use std::fmt;
-use std::sync::{Mutex, OnceLock};
+use std::sync::{Arc, Mutex, OnceLock};
 
 const QUEUES: &str = "`fifo-queue`, `unordered-queue`, or `total-queue` for Jepsen's check that nothing is lost";
 
@@ -222,13 +226,14 @@ pub struct Prepared<'a> {
     pub(crate) entry: &'static ModelEntry,
     /// The options of the query, and those that follow from the history.
     options: Vec<(String, Value)>,
-    model: Box<dyn AnyModel>,
+    model: Arc<dyn AnyModel>,
     /// The model, if it is not in the registry.
     custom: Option<CustomModel>,
     objects: Vec<Object>,
     recorded: Recorded,
-    /// How the keys of a running system started. The model starts them so.
-    starts: Option<starts::Starts>,
+    /// How the keys of a running system seem to have started. The model starts them so.
+    first_reads: first_reads::FirstReads,
+    starts: starts::Starts,
     /// Shared by all isolation levels; computed when the first of them is checked.
     transactions: OnceLock<Result<IsolationAnalysis<'a>, Unsupported>>,
     /// By level: the result of a short search, made because it could settle another level.
@@ -267,29 +272,31 @@ pub(crate) fn prepare<'a>(history: &'a History, query: &'a Query<'a>) -> Result<
         objects = store.groups(history, &objects[0].1);
         recorded.spread_doubts(&objects);
     }
-    let (transactions, trials) = Default::default();
+    let (first_reads, starts, transactions, trials) = Default::default();
+    let custom = None;
     let mut prepared = Prepared {
         history,
         query,
         entry,
         options,
         model,
-        custom: None,
+        custom,
         objects,
         recorded,
-        starts: None,
+        first_reads,
+        starts,
         transactions,
         trials,
     };
 
-    let mut redis = prepared.redis_models(!prepared.has_unknown_starts());
-    let has_unknown_starts = history.begins_late() && prepared.has_unknown_starts();
-    if has_unknown_starts || !redis.is_empty() {
-        let (starts, mut model) =
-            prepared.resolve_starts(&|key| has_unknown_starts && !redis.contains_key(key), &query.budget);
-        model.warm.append(&mut redis);
-        prepared.starts = Some(starts);
-        prepared.model = if model.warm.is_empty() { model.cold } else { Box::new(model) };
+    let mut own = prepared.redis_models(!prepared.is_start_open());
+    if prepared.starts_unknown() && prepared.has_single_values() {
+        let (first_reads, mut warm) = prepared.resolve_starts(&|key| !own.contains_key(key), &query.budget);
+        prepared.first_reads = first_reads;
+        own.append(&mut warm);
+    }
+    if !own.is_empty() {
+        prepared.model = Arc::new(KeyModels { shared: prepared.model, own });
     }
     Ok(prepared)
 }
@@ -300,10 +307,10 @@ impl Prepared<'_> {
     /// # Errors
     /// [`QueryError::UnknownProperty`].
     pub fn check(&self, property: &str) -> Result<Outcome, QueryError> {
-        self.check_admitting(property, Admitted::AllButSkew)
+        self.check_admitting(property, Admitted::AllButSkew(None))
     }
 
-    fn check_admitting(&self, property: &str, admitted: Admitted) -> Result<Outcome, QueryError> {
+    fn check_admitting(&self, property: &str, admitted: Admitted<'_>) -> Result<Outcome, QueryError> {
         let property = properties::find(property).ok_or_else(|| QueryError::UnknownProperty {
             name: property.into(),
             known: properties::all().iter().map(|entry| entry.id).collect(),
@@ -322,6 +329,7 @@ impl Prepared<'_> {
                 self.add_conclusion(property, example, violations);
                 self.complete_proof(property, example);
                 self.suggest_cause(example);
+                self.state_assumed_start(example);
             }
         }
         outcome
@@ -361,10 +369,16 @@ impl Prepared<'_> {
         if matches!(property.decide, Decide::Strongest | Decide::Between(..) | Decide::History(_)) {
             return outcome;
         }
-        let outcome = match &self.starts {
-            Some(starts) => self.for_all_starts(starts, self.unless_valid_if_empty(property, outcome, budget)),
-            None => self.with_preludes(property, self.with_another_start(property, outcome)),
-        };
+        let has_unknown_start = self.starts_unknown() && property.id == linearizability::ENTRY.id;
+        let mut outcome =
+            match self.model.as_any().is::<KeyModels>() || self.starts_unknown() && self.has_single_values() {
+                true => self.unless_valid_if_empty(property, outcome, budget),
+                false if has_unknown_start => outcome,
+                false => self.with_another_start(property, outcome),
+            };
+        if let Verdict::Violated(examples) = &mut outcome.verdict {
+            examples.iter_mut().for_each(|example| self.add_premise(&self.first_reads, property.id, example));
+        }
         let outcome = self.with_atomic_batches(outcome, budget);
         self.as_recorded(self.without_later_aborts(property, outcome, budget), budget)
     }
@@ -373,6 +387,9 @@ impl Prepared<'_> {
         let shrink = self.query.shrink;
         let mut outcome = self.judge_with(property, model, shrink, budget);
 
+        let is_revised = self.starts_unknown() && property.id == linearizability::ENTRY.id;
+        let revised = is_revised.then(|| self.revised_model());
+        let model = revised.as_deref().unwrap_or(model);
         let subject = Subject { history: self.history, model, objects: &self.objects, shrink };
         let transactions = self.transactions.get().and_then(|analysis| analysis.as_ref().ok());
         recheck(&mut outcome.verdict, property, &subject, transactions, &budget.stop);
@@ -389,16 +406,16 @@ impl Prepared<'_> {
         let fail_fast = self.query.fail_fast;
         let subject = Subject { history: self.history, model, objects: &self.objects, shrink };
         let broken = |object: &Object| invariants::broken(&subject, object, property.id);
-        if let Some(verdict) = self.of_transactions(property, model, budget) {
-            return self.outcome(property.id, vec![verdict]);
-        }
+        let is_linearizability = property.id == linearizability::ENTRY.id;
         let verdicts = match property.decide {
+            _ if let Some(verdict) = self.of_transactions(property, budget) => vec![verdict],
+            _ if is_linearizability && self.starts_unknown() => self.linearize_from_any_start(&subject, budget),
             Decide::EachObject(decide) => {
                 let decide = |object: &Object, share: &Budget| {
                     broken(object).unwrap_or_else(|| decide(&subject.of_key(&object.0), object, share))
                 };
                 let separately = || decide_all(&self.objects, budget, fail_fast, decide);
-                match property.id == linearizability::ENTRY.id {
+                match is_linearizability {
                     true => linearizability::decide_together(&subject, budget, separately),
                     false => separately(),
                 }
@@ -415,7 +432,28 @@ impl Prepared<'_> {
             Decide::Strongest => vec![strongest::overall(&self.levels())],
             Decide::Between(stronger, weaker) => return self.between(property, stronger, weaker),
         };
-        self.outcome(property.id, verdicts)
+        let verdicts = self.objects.iter().zip(verdicts).map(|(object, it)| self.after_crossing(object, property, it));
+        self.outcome(property.id, verdicts.collect())
+    }
+
+    /// The same query on other objects, with another model. The operations of `history` have the same indices.
+    fn variant<'v>(&'v self, history: &'v History, objects: Vec<Object>, model: Arc<dyn AnyModel>) -> Prepared<'v> {
+        let (query, entry, options, custom) = (self.query, self.entry, self.options.clone(), self.custom.clone());
+        let (recorded, first_reads, starts, transactions, trials) = Default::default();
+        Prepared {
+            history,
+            query,
+            entry,
+            options,
+            model,
+            custom,
+            objects,
+            recorded,
+            first_reads,
+            starts,
+            transactions,
+            trials,
+        }
     }
 
     /// The outcome of a verdict that is not about any one key.
@@ -520,7 +558,7 @@ pub fn assert_linearizable<M: Model>(history: &History, model: &M) {
     }
 }
 
-fn build(entry: &'static ModelEntry, options: Options<'_>, history: &History) -> Result<Box<dyn AnyModel>, QueryError> {
+fn build(entry: &'static ModelEntry, options: Options<'_>, history: &History) -> Result<Arc<dyn AnyModel>, QueryError> {
     let known = || entry.options.iter().map(|option| option.name);
     // Any model may meet results that it has no rule for.
     let is_general = |name: &str, value: &Value| name == models::RESULTS.name && value.as_str() == Some("unchecked");
@@ -535,5 +573,5 @@ fn build(entry: &'static ModelEntry, options: Options<'_>, history: &History) ->
         },
         false => (entry.build)(&options),
     };
-    model.map_err(|(name, expected)| QueryError::BadOption { model: entry.id, name, expected })
+    model.map(Arc::from).map_err(|(name, expected)| QueryError::BadOption { model: entry.id, name, expected })
 }

@@ -6,6 +6,7 @@
 //! | operation | in the part |
 //! |---|---|
 //! | the property is promised for it | with its response |
+//! | a linearizable final read, for `eventual` | with its response |
 //! | any other read | omitted: it changes nothing, and its own promise judges its result |
 //! | a write with a stronger promise | with its response: a client may rely on it at any weaker level |
 //! | any other write | pending: a read may return its value, but nothing says when it becomes visible |
@@ -192,7 +193,9 @@ impl<'a> PromisedHistory<'a> {
         let is_same = |promised: &Promised| {
             promised.property == check.property && (check.model.is_none() || promised.model == check.model)
         };
-        if own.iter().any(is_same) {
+        // Replicas must reach what a final read at a stronger level saw.
+        let is_final = check.property == EVENTUAL && self.history.declaration(index).is_final;
+        if own.iter().any(is_same) || is_final && own.iter().any(|it| it.property == linearizability::ENTRY.id) {
             Selected::Whole
         } else if self.only_reads(index, check.model.or(own.first().and_then(|promised| promised.model))) {
             Selected::Omitted

@@ -5,7 +5,6 @@
 //! - If clients record a value only when the call returns, a call that never returned wrote an unknown value.
 //! - A `drain` is a loop of dequeues. The model takes it for one step, which is only right if nothing ran beside it.
 
-use super::replay::AssumedStarts;
 use super::results::{Doubt, Readings, Trial, Unread};
 use super::{Prepared, Query, prepare, shapes};
 use crate::budget::Budget;
@@ -22,7 +21,6 @@ pub(super) struct Recorded {
     /// Changes that were refused.
     pub(super) refused: Vec<u32>,
     pub(super) readings: Readings,
-    pub(super) assumed_starts: AssumedStarts,
     /// Computed for the first violation.
     mismatch: OnceLock<Option<Doubt>>,
     /// By key, in ascending order: why a violation may be none.
@@ -120,6 +118,15 @@ impl Prepared<'_> {
         let is_violated = |outcome: &Outcome| matches!(outcome.verdict, Verdict::Violated(_));
         let excuse = readings.unread.iter().find(|unread| unread.may_excuse).map(|unread| &unread.doubt);
         if is_violated(&outcome)
+            && let Some(lenient) = readings.lenient.as_ref().filter(|_| excuse.is_none())
+        {
+            // What the lenient reading refuses, the stricter one does too.
+            let decide = |other: &Prepared<'_>| Some(other.decide(properties::find(outcome.property)?, budget));
+            let keys = outcome.violated.clone();
+            let other = self.reading(lenient, lenient.values[0], decide).flatten().filter(is_violated);
+            return other.unwrap_or_else(|| outcome.excusing(&keys, &lenient.doubt.detail));
+        }
+        if is_violated(&outcome)
             && let Some(doubt) = excuse.or_else(|| self.mismatch())
         {
             let keys = outcome.violated.clone();
@@ -201,8 +208,11 @@ impl Prepared<'_> {
     /// The operation that the detail of an unknown verdict is about, if it is about a result that the model does not read.
     pub fn doubted_operation(&self, detail: &str) -> Option<u32> {
         let readings = &self.recorded.readings;
-        let doubts =
-            readings.unread.iter().map(|unread| &unread.doubt).chain(readings.trial.iter().map(|trial| &trial.doubt));
+        let doubts = readings
+            .unread
+            .iter()
+            .map(|unread| &unread.doubt)
+            .chain(readings.trial.iter().chain(&readings.lenient).map(|trial| &trial.doubt));
         let mut doubts = doubts.chain(self.recorded.mismatch.get().into_iter().flatten());
         doubts.find(|doubt| doubt.detail == detail).map(|doubt| doubt.example)
     }

@@ -2,16 +2,13 @@
 //! linearization gets.
 
 use super::Prepared;
-use super::starts::without_stand_in;
 use crate::budget::{Budget, Meter, Shrink};
 use crate::history::Value;
-use crate::models::{AnyModel, Start, Transitions, prefixes};
+use crate::models::{Transitions, prefixes};
 use crate::properties::{Subject, linearizability};
 use crate::search::problem::{Problem, Ties};
 use crate::search::{Answer, Engine, race, until};
 use crate::verdict::{Cause, CauseKind, Verdict};
-use std::collections::BTreeMap;
-use std::sync::{Mutex, PoisonError};
 
 /// How often the search is repeated with an earlier end. An engine may name a later return than the first that no order
 /// passes.
@@ -29,31 +26,6 @@ pub struct Replay {
     pub steps: Vec<(u32, String)>,
     /// The operation whose return no order passes; `None` if the order is complete.
     pub stuck: Option<u32>,
-}
-
-/// How a verdict takes a key to have started, although neither the history nor the query says so.
-#[derive(Clone)]
-pub(super) enum AssumedStart {
-    /// As if this model option were given.
-    Stated {
-        name: &'static str,
-        value: Value,
-    },
-    Resolved(Start),
-}
-
-/// By key: the starts that the check for linearizability has assumed.
-#[derive(Default)]
-pub(super) struct AssumedStarts(Mutex<BTreeMap<Value, AssumedStart>>);
-
-impl AssumedStarts {
-    pub(super) fn extend(&self, starts: BTreeMap<Value, AssumedStart>) {
-        self.0.lock().unwrap_or_else(PoisonError::into_inner).extend(starts);
-    }
-
-    fn of(&self, key: &Value) -> Option<AssumedStart> {
-        self.0.lock().unwrap_or_else(PoisonError::into_inner).get(key).cloned()
-    }
 }
 
 impl Prepared<'_> {
@@ -86,8 +58,8 @@ impl Prepared<'_> {
             }
         }
 
-        let subject =
-            Subject { history: self.history, model: &*self.model, objects: &self.objects, shrink: Shrink::Off };
+        let model = if self.starts_unknown() { self.revised_model() } else { self.model.clone() };
+        let subject = Subject { history: self.history, model: &*model, objects: &self.objects, shrink: Shrink::Off };
         linearizability::linearize(&subject, budget).map_err(|verdict| match verdict {
             Verdict::Unknown(cause) => Verdict::Unknown(naming_the_limit(cause)),
             verdict => verdict,
@@ -101,7 +73,7 @@ impl Prepared<'_> {
         let (_, indices) = &self.objects[self.objects.binary_search_by(|(other, _)| other.cmp(key)).ok()?];
         let stop = &self.query.budget.stop;
         let (order, stuck) = {
-            let assumed = self.assumed_model(key);
+            let assumed = self.starts.revised().get(key).cloned();
             let model = assumed.as_deref().unwrap_or(&*self.model);
             let (classes, mut table) = prefixes::prepare(model, self.history, indices, stop).ok()?;
             longest(Problem::new(self.history, indices, &classes, &table, Ties::Exact), &mut table, meter)?
@@ -114,28 +86,21 @@ impl Prepared<'_> {
     #[doc(hidden)]
     pub fn replay_order(&self, key: &Value, order: Vec<u32>, meter: &mut Meter<'_>) -> Option<Replay> {
         self.objects.binary_search_by(|(other, _)| other.cmp(key)).ok()?;
-        let assumed = self.assumed_model(key);
+        let assumed = self.starts.revised().get(key).cloned();
         let model = assumed.as_deref().unwrap_or(self.model.of_key(key));
         let (classes, mut table) = model.prepare(self.history, &order, &self.query.budget.stop).ok()?;
 
-        let initial = without_stand_in(&table.describe(0));
+        let initial = table.describe(0);
         let mut replay = Replay { initial, steps: Vec::with_capacity(order.len()), stuck: None };
         let mut states = vec![0];
         for (index, class) in order.into_iter().zip(classes) {
-            states = successors(&mut table, &states, class);
+            states = table.successors(&states, class);
             let named: Vec<String> = states.iter().take(NAMED).map(|state| table.describe(*state)).collect();
             let text = named.join(" or ") + if states.len() > NAMED { " or …" } else { "" };
             meter.step((states.len() + text.len() / 64) as u64).and_then(|()| meter.hold(table.bytes())).ok()?;
-            replay.steps.push((index, without_stand_in(&text)));
+            replay.steps.push((index, text));
         }
         (!states.is_empty()).then_some(replay)
-    }
-
-    fn assumed_model(&self, key: &Value) -> Option<Box<dyn AnyModel>> {
-        match self.recorded.assumed_starts.of(key)? {
-            AssumedStart::Stated { name, value } => self.starting_with(name, &value),
-            AssumedStart::Resolved(start) => self.warm_model(&start, self.operations_on(key)),
-        }
     }
 }
 
@@ -170,15 +135,4 @@ fn longest(
         }
     }
     None
-}
-
-fn successors(table: &mut Transitions<'_>, states: &[u32], class: u32) -> Vec<u32> {
-    let mut all = Vec::new();
-    for &state in states {
-        let next = table.next(state, class);
-        all.extend((0..).map_while(|n| table.nth(next, n)));
-    }
-    all.sort_unstable();
-    all.dedup();
-    all
 }

@@ -37,7 +37,7 @@ impl Doubt {
     }
 }
 
-/// A stricter reading that the data suggests: a model, and the values of one of its options, any of which will do.
+/// Another reading that the data suggests: a model, and the values of one of its options, any of which will do.
 pub(super) struct Trial {
     pub(super) model: &'static str,
     pub(super) option: &'static str,
@@ -63,6 +63,8 @@ pub(super) struct Readings {
     pub(super) checks_results: bool,
     /// The first one; its check finds the others.
     pub(super) trial: Option<Trial>,
+    /// A reading that allows more, and that the data suggests too.
+    pub(super) lenient: Option<Trial>,
     pub(super) unread: Vec<Unread>,
     /// Whether the user accepts results that no rule checks.
     pub(super) is_tolerant: bool,
@@ -292,7 +294,8 @@ impl<'a> Inquiry<'a> {
         if let Some(example) = survey.foreign {
             let text = "that is the revision of a change of another key. If reads return the revision of the whole store, set \
                         the model option `versions=ignored`; if they return that of their key, `versions=increasing`";
-            self.excuse(example, text);
+            let doubt = Doubt::new(self.history, example, text);
+            self.found.lenient = Some(Trial { model: self.entry.id, option: "versions", values: &["ignored"], doubt });
         }
         if let Some(example) = survey.from_zero {
             let text = "0 stands for an absent key. If versions begin at 0, give their fields roles and set `first-version = 0` \

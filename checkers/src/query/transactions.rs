@@ -7,7 +7,7 @@ use super::rounds::decide_all;
 use crate::budget::Budget;
 use crate::history::Value;
 use crate::isolation::{IsolationAnalysis, Level, LevelScope, has_predicates};
-use crate::models::{AnyModel, ListAppend, MultiRegister, Unsupported};
+use crate::models::Unsupported;
 use crate::properties::{Decide, Object, PropertyEntry, Subject, linearizability, sequential, sessions};
 use crate::verdict::{Cause, CauseKind, Verdict};
 
@@ -28,12 +28,7 @@ impl Prepared<'_> {
     }
 
     /// The verdict of the isolation engine; `None` if the question is not one for it.
-    pub(super) fn of_transactions(
-        &self,
-        property: &PropertyEntry,
-        model: &dyn AnyModel,
-        budget: &Budget,
-    ) -> Option<Verdict> {
+    pub(super) fn of_transactions(&self, property: &PropertyEntry, budget: &Budget) -> Option<Verdict> {
         if !self.has_transactions() {
             return None;
         }
@@ -41,7 +36,7 @@ impl Prepared<'_> {
         if matches!(property.decide, Decide::Transactions(_)) {
             return Some(self.isolation(level, budget));
         }
-        if !model.as_any().is::<MultiRegister>() && !model.as_any().is::<ListAppend>() {
+        if self.entry.family != "multi-register" {
             return None;
         }
         match self.isolation(level, budget) {
@@ -64,9 +59,9 @@ impl Prepared<'_> {
     fn isolation(&self, level: &Level, budget: &Budget) -> Verdict {
         let analysis = self.transactions.get_or_init(|| {
             let given = self.query.options.iter().rfind(|option| option.0 == "initial").map(|option| &option.1);
-            let given = given.filter(|_| !self.history.recording().is_excerpt);
             let default = self.query.start_is_known.then_some(&Value::Nil);
-            IsolationAnalysis::new(self.history, given.or(self.history.initial()).or(default))
+            let start = given.or(self.history.initial()).or(default);
+            IsolationAnalysis::new(self.history, start.filter(|_| !self.history.recording().is_excerpt))
         });
         match analysis {
             Ok(analysis) => analysis.judge(level, budget),

@@ -10,7 +10,7 @@
 //! states and operations can be freed.
 //!
 //! A stream can also begin in the middle of a history, or lose a part of it ([`AnyStream::forget`]). The state is then
-//! unknown until an operation determines it ([`Model::after`]); until then, every result is possible. Operations that were
+//! [`Model::unknown`]. If the model has none, every result is possible until one determines it ([`Model::after`]). Operations that were
 //! running may have taken effect before, so they may or may not take effect later.
 
 use crate::history::Value;
@@ -163,7 +163,7 @@ impl<M: Model> Stream<M> {
 
     /// Creates a stream that begins in the middle of a history. With more than `limit` configurations, it begins again.
     pub fn from_unknown(model: M, limit: usize) -> Self {
-        Self { configurations: vec![Configuration::new(None)], limit, ..Self::new(model) }
+        Self { configurations: vec![Configuration::new(model.unknown())], limit, ..Self::new(model) }
     }
 
     /// The number of configurations in memory, which determines the memory use.
@@ -359,13 +359,13 @@ impl<M: Model> AnyStream for Stream<M> {
     }
 
     fn forget(&mut self) {
-        self.skipped += self.returns.len() as u64;
+        self.skipped += self.returns.len() as u64 + u64::from(self.violated.is_some());
         self.returns.clear();
         // What returned took effect before. What crashed may still do so.
         self.open_until(u64::MAX);
         self.open.clear();
         self.running.values_mut().for_each(|running| running.is_optional = true);
-        self.configurations = vec![Configuration::new(None)];
+        self.configurations = vec![Configuration::new(self.model.unknown())];
         self.violated = None;
     }
 

@@ -2,11 +2,13 @@
 
 mod replay;
 mod space;
+mod unknown;
 mod weight;
 
 pub(crate) use replay::{Replayed, execute};
 pub use space::Transitions;
 pub(crate) use space::{Next, Refused, call, prepare};
+pub(crate) use unknown::prepare_unknown;
 pub(crate) use weight::weight;
 
 use crate::history::{History, Value};
@@ -160,6 +162,13 @@ pub trait Model: Send + Sync + 'static {
 
     /// The state before all operations.
     fn initial(&self) -> Self::State;
+
+    /// The state of an object that was in use before its recording began. It stands for every state: [`Model::step`] remembers
+    /// what each result reveals, even that of a pure operation, so that an order is possible from it exactly if it is possible from
+    /// some state. Without it, traces are checked from [`Model::initial`].
+    fn unknown(&self) -> Option<Self::State> {
+        None
+    }
 
     /// Pushes every state that `op`, with its output, can lead to; none if `op` is impossible in `state`. An operation
     /// with an unknown output may happen with any output.

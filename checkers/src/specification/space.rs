@@ -25,15 +25,7 @@ pub(crate) fn prepare<'m, M: Model>(
     stop: &Stop,
 ) -> Result<(Vec<u32>, Transitions<'m>), Refused> {
     let mut interned = Interned::new(model, indices.len().min(64));
-    let mut classes = Vec::with_capacity(indices.len());
-    for &index in indices {
-        if let Some(kind) = stop.raised() {
-            return Err((index, Unsupported(kind.id().into())));
-        }
-        let parsed = interned.model.parse_recorded(history, index).map_err(|refusal| (index, refusal))?;
-        classes.push(intern(&mut interned.ops, &mut interned.op_ids, parsed));
-    }
-    assert_eq!(classes.len(), indices.len(), "every operation has a class");
+    let classes = interned.parse(history, indices, stop)?;
     // The model has searched with the recorded times, and with each operation on its own.
     let is_same_problem = !history.has_slack() && interned.ops.len() == indices.len();
     let findings = if is_same_problem { interned.findings() } else { Vec::new() };
@@ -52,7 +44,7 @@ pub(crate) fn call(history: &History, index: u32) -> Call<'_> {
 }
 
 /// The methods of a model that [`Transitions`] needs.
-trait Space: Send {
+pub(super) trait Space: Send {
     fn classes(&self) -> usize;
     fn is_pure(&self, class: u32) -> bool;
     fn step(&mut self, state: u32, class: u32, next: &mut Vec<u32>);
@@ -64,8 +56,8 @@ trait Space: Send {
     fn state_bytes(&self) -> u64;
 }
 
-struct Interned<M: Model, R> {
-    model: R,
+pub(super) struct Interned<M: Model, R> {
+    pub(super) model: R,
     ops: Vec<M::Op>,
     op_ids: Ids,
     states: Vec<M::State>,
@@ -83,11 +75,32 @@ const ENTRY: usize = 16;
 
 impl<M: Model, R: Deref<Target = M>> Interned<M, R> {
     /// Creates tables for about this many operations, and about as many states.
-    fn new(model: R, room: usize) -> Self {
+    pub(super) fn new(model: R, room: usize) -> Self {
         let (mut states, mut state_ids) = (Vec::with_capacity(room / 4), Ids::with_capacity(room / 4));
         intern(&mut states, &mut state_ids, model.initial());
         let (ops, op_ids) = (Vec::with_capacity(room), Ids::with_capacity(room));
         Self { model, ops, op_ids, states, state_ids, next: Vec::new(), state_bytes: 0 }
+    }
+
+    /// The class of each operation.
+    pub(super) fn parse(&mut self, history: &History, indices: &[u32], stop: &Stop) -> Result<Vec<u32>, Refused> {
+        let mut classes = Vec::with_capacity(indices.len());
+        for &index in indices {
+            if let Some(kind) = stop.raised() {
+                return Err((index, Unsupported(kind.id().into())));
+            }
+            let parsed = self.model.parse_recorded(history, index).map_err(|refusal| (index, refusal))?;
+            classes.push(intern(&mut self.ops, &mut self.op_ids, parsed));
+        }
+        Ok(classes)
+    }
+
+    pub(super) fn op(&self, class: u32) -> &M::Op {
+        &self.ops[class as usize]
+    }
+
+    pub(super) fn number(&mut self, state: M::State) -> u32 {
+        intern(&mut self.states, &mut self.state_ids, state)
     }
 
     fn findings(&mut self) -> Vec<Finding<u32>> {
@@ -123,7 +136,7 @@ impl<M: Model, R: Deref<Target = M> + Send> Space for Interned<M, R> {
     }
 
     fn any_state(&mut self) -> Option<u32> {
-        self.model.any_state().map(|state| intern(&mut self.states, &mut self.state_ids, state))
+        self.model.any_state().map(|state| self.number(state))
     }
 
     fn noun(&self) -> &'static str {
@@ -242,7 +255,7 @@ pub struct Transitions<'m> {
 }
 
 impl<'m> Transitions<'m> {
-    fn new(space: Box<dyn Space + 'm>) -> Self {
+    pub(super) fn new(space: Box<dyn Space + 'm>) -> Self {
         let classes = space.classes();
         let pure = (0..classes as u32).map(|class| space.is_pure(class)).collect();
         let sparse = HashMap::with_hasher(HASHER);
@@ -328,6 +341,18 @@ impl<'m> Transitions<'m> {
             return (n == 0).then_some(next.0);
         }
         if next == Next::NONE { None } else { self.many[(next.0 & !Next::MANY) as usize].get(n).copied() }
+    }
+
+    /// All states that an operation of `class` can lead to from any of some states, in ascending order.
+    pub(crate) fn successors(&mut self, states: &[u32], class: u32) -> Vec<u32> {
+        let mut all = Vec::new();
+        for &state in states {
+            let next = self.next(state, class);
+            all.extend((0..).map_while(|n| self.nth(next, n)));
+        }
+        all.sort_unstable();
+        all.dedup();
+        all
     }
 
     /// A state that stands for all of them, if the model has one.

@@ -6,6 +6,7 @@
 
 mod shapes;
 mod survey;
+mod unseen;
 
 pub(super) use shapes::Op;
 pub(crate) use survey::VersionSurvey;
@@ -17,6 +18,7 @@ use super::{Access, BadOption, Call, Example, FunctionDoc, Model, ModelEntry, Op
 use crate::history::Value;
 use crate::vocabulary::is_unset;
 use shapes::{Condition, Layout, Outcome};
+use unseen::Unseen;
 
 /// One key of a store with versions.
 #[derive(Clone, Debug, Default)]
@@ -53,6 +55,8 @@ pub struct State {
     earlier_value: Option<Value>,
     /// Whether the key was deleted since that version, so that versions may begin again.
     was_deleted: bool,
+    /// If the value is from before the recording, and nobody has seen it. `value` then only stands for it.
+    unseen: Option<Unseen>,
 }
 
 impl State {
@@ -208,6 +212,7 @@ impl VersionedKv {
             is_current: true,
             earlier_value: None,
             was_deleted: false,
+            unseen: state.unseen.clone(),
         })
     }
 
@@ -217,9 +222,14 @@ impl VersionedKv {
         match (self.scheme, state.version.as_int()) {
             _ if value.is_none() && state.value.is_none() => state.clone(),
             // Stores differ in whether the count begins again, goes on, or includes the deletion.
-            (Scheme::Counted, _) if value.is_none() => {
-                State { value, version: Value::Int(0), is_current: false, earlier_value: None, was_deleted }
-            }
+            (Scheme::Counted, _) if value.is_none() => State {
+                value,
+                version: Value::Int(0),
+                is_current: false,
+                earlier_value: None,
+                was_deleted,
+                unseen: None,
+            },
             (Scheme::Counted, Some(last)) if state.is_current || !was_deleted && state.value.is_none() => {
                 State { value, version: Value::Int(last.saturating_add(1)), is_current: true, ..state.clone() }
             }
@@ -229,11 +239,16 @@ impl VersionedKv {
                 is_current: false,
                 earlier_value: state.value.clone(),
                 was_deleted: false,
+                unseen: None,
             },
             (Scheme::Opaque, _) => State { value, ..state.clone() },
             // The version that is replaced was at least 1 more than the last known one.
             (_, Some(last)) if !state.is_current && state.value.is_some() && !was_deleted => {
                 State { value, version: Value::Int(last.saturating_add(1)), ..state.clone() }
+            }
+            // The count may have begun again with a change whose version nobody saw.
+            (_, Some(_)) if state.was_deleted && state.value.is_some() => {
+                State { value, version: Value::Int(0), is_current: false, was_deleted, ..state.clone() }
             }
             _ => State { value, is_current: false, was_deleted, ..state.clone() },
         }
@@ -323,11 +338,24 @@ impl Model for VersionedKv {
     fn initial(&self) -> State {
         let value = Some(self.initial.clone()).filter(|value| !is_unset(value));
         let version = if self.scheme == Scheme::Counted { Value::Int(0) } else { Value::Nil };
-        State { value, version, is_current: false, earlier_value: None, was_deleted: false }
+        State { value, version, is_current: false, earlier_value: None, was_deleted: false, unseen: None }
+    }
+
+    fn unknown(&self) -> Option<State> {
+        Some(State::unknown())
     }
 
     fn step(&self, state: &State, op: &Op, next: &mut Vec<State>) {
-        next.extend(self.next(state, op));
+        match &state.unseen {
+            None => next.extend(self.next(state, op)),
+            Some(unseen) => self.step_unseen(state, unseen, op, next),
+        }
+    }
+
+    fn after(&self, op: &Op) -> Option<Vec<State>> {
+        let mut after = Vec::new();
+        self.step(&State::unknown(), op, &mut after);
+        after.iter().all(|state| state.unseen.is_none()).then_some(after)
     }
 
     fn is_pure(&self, op: &Op) -> bool {
@@ -356,6 +384,7 @@ impl Model for VersionedKv {
 
     fn describe(&self, state: &State) -> String {
         match &state.value {
+            _ if state.unseen.is_some() => "one from before the recording".to_owned(),
             None => "absent".to_owned(),
             Some(value) if state.is_current => format!("{value} at version {}", state.version),
             Some(value) if is_unset(&state.version) => value.to_string(),

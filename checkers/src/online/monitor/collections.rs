@@ -153,6 +153,6 @@ impl<R: Reporter> Monitor<R> {
         if !self.properties.iter().any(|property| property == LINEARIZABLE) {
             return Err(MonitorEvent::Unchecked(format!("`{}` objects", self.properties.join("`, `"))));
         }
-        Follower::new(model, &self.options, begin).map_err(MonitorEvent::Error)
+        Follower::new(model, &self.options, begin, self.reporter.clock_uncertainty()).map_err(MonitorEvent::Error)
     }
 }

@@ -119,8 +119,8 @@ impl Window {
     ) -> Judgment<R::Report> {
         let own = self.doubts.iter().chain(missing.iter().map(|writes| &writes.loss));
         let losses = judging.losses.iter().copied().flatten().chain(own);
-        let losses: Vec<Loss> =
-            losses.filter(|loss| !judging.is_strict || Some(loss.until) >= segment.carried.last_put).cloned().collect();
+        let is_recent = |loss: &&Loss| Some(loss.until.saturating_add(judging.skew)) >= segment.carried.last_put;
+        let losses: Vec<Loss> = losses.filter(|loss| !judging.is_strict || is_recent(loss)).cloned().collect();
 
         let judgment = self.ask_reporter(segment, operations, losses.clone(), judging);
         let Judgment::Violated(report, end) = &judgment else { return judgment };

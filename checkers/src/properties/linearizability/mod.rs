@@ -27,7 +27,7 @@ pub use crate::search::{AnyStream, Settled, Stream, Ticket};
 pub use because::refused;
 pub(crate) use because::{SHOWN, core, refusal};
 pub(crate) use joint::TIED_KEYS;
-pub(crate) use shown::has_order;
+pub(crate) use shown::{has_order, lacks_order};
 #[doc(hidden)]
 pub use together::PER_KEY;
 pub(crate) use together::{decide_together, is_per_key, linearize};

@@ -1,11 +1,12 @@
 //! Checks a counterexample as its reader would: from the operations that are shown, without the rest of the history.
 
 use crate::budget::{Budget, Stop};
-use crate::history::History;
+use crate::history::{History, OPEN, Status};
 use crate::models::{AnyModel, Transitions, prefixes};
 use crate::properties::Subject;
 use crate::search::problem::{Item, NEVER, Problem, Ties};
 use crate::search::{Answer, Engine, race};
+use crate::verdict::Counterexample;
 
 /// The steps for one search of the few operations that are shown.
 const STEPS: u64 = 1 << 15;
@@ -95,4 +96,32 @@ pub(super) fn context(model: &dyn AnyModel, history: &History, shown: &[u32], ca
 pub(crate) fn has_order(shown: &Subject<'_>, stop: &Stop) -> Option<bool> {
     let objects: Vec<&[u32]> = shown.objects.iter().map(|(_, indices)| &indices[..]).collect();
     Some(!Shown::new(shown.model, shown.history, &objects, stop)?.is_violated(&[])?)
+}
+
+/// Whether the results of a counterexample have no valid order from the model's start, which must stand for every state. What
+/// returned before them is left to that start, and the other changes among the object's `indices` may have happened or not.
+pub(crate) fn lacks_order(
+    model: &dyn AnyModel,
+    history: &History,
+    indices: &[u32],
+    example: &Counterexample,
+    budget: &Budget,
+) -> bool {
+    let is_result = |index: &u32| example.operations.contains(index) && history.operation(*index).status == Status::Ok;
+    let results = || example.operations.iter().filter(|index| is_result(index)).map(|&index| history.operation(index));
+    let first_call = results().map(|operation| operation.call).min().unwrap_or(OPEN);
+    let last_return = results().map(|operation| operation.ret).max().unwrap_or(i64::MIN);
+
+    let mut window = indices.to_vec();
+    window.retain(|&index| {
+        let operation = history.operation(index);
+        let overlaps = operation.ret >= first_call && operation.call <= last_return;
+        overlaps && (is_result(&index) || model.only_reads(history, index) != Ok(true))
+    });
+    let Ok((classes, mut table)) = model.prepare(history, &window, &budget.stop) else { return false };
+    let problem = Problem::new(history, &window, &classes, &table, Ties::Exact);
+    let problem = problem.select(|_, item| Some(Item { must: item.must && is_result(&item.index), ..*item }));
+
+    let budget = budget.for_explanation(Some(super::AUTO_STEPS), 0);
+    matches!(race::decide(&problem, &mut table, &mut budget.meter(), Engine::Frontier), Ok((Answer::Violated(_), _)))
 }

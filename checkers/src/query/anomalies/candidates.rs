@@ -97,7 +97,7 @@ fn values(object: &Violated<'_>, read: u32, starts: &[Start]) -> Option<BTreeSet
         values.insert(match start {
             Start::Absent => object.options.get("initial").cloned().unwrap_or_else(|| object.model.blank()),
             Start::Holding(value) => value.clone(),
-            Start::Unobserved => return None,
+            Start::Unknown => return None,
         });
     }
 

@@ -14,7 +14,7 @@ use crate::explain::AnomalyName;
 use crate::history::Value;
 use crate::models::Access;
 use crate::verdict::Conclusion;
-use std::collections::BTreeSet;
+use std::collections::{BTreeMap, BTreeSet};
 
 /// What a read saw in one place.
 struct Observation {
@@ -203,7 +203,29 @@ impl<'a> Past<'a> {
         let is_inferred = self.first_sighting().is_some_and(|first| {
             !object.is_blamed(first) && self.sources().all(|source| object.precedes(first, source.index))
         });
-        *value == object.model.blank() || is_stated || is_inferred || object.begins_late
+        *value == object.model.blank() || is_stated || is_inferred || object.begins_late && !self.started_otherwise()
+    }
+
+    /// Whether the place is known to have started with another value. A reader that may lag behind can see several old ones.
+    fn started_otherwise(&self) -> bool {
+        let object = self.object;
+        let is_traceable = self.events.iter().all(|event| matches!(event.effect, Effect::Saw(_) | Effect::Wrote(_)));
+        let mut first_writes = BTreeMap::new();
+        for event in &self.events {
+            if let Effect::Wrote(value) = &event.effect {
+                let call = object.history.operation(event.index).call;
+                first_writes.entry(value).and_modify(|first: &mut i64| *first = call.min(*first)).or_insert(call);
+            }
+        }
+
+        let shows_start = |event: &Event<'_>| match &event.effect {
+            Effect::Saw(other) if *other != self.seen.value && object.precedes(event.index, self.seen.read) => {
+                first_writes.get(other).is_none_or(|call| *call > object.history.operation(event.index).ret)
+            }
+            _ => false,
+        };
+        let is_stated = object.options.states_start() && !object.history.recording().is_excerpt;
+        is_stated || object.is_about_linearizability() && is_traceable && self.events.iter().any(shows_start)
     }
 
     fn sources(&self) -> impl Iterator<Item = &Event<'a>> {

@@ -96,7 +96,7 @@ impl Prepared<'_> {
         }
 
         let tried = candidates.values.len().min(trials.get()).min(MAX_COMBINATIONS);
-        let is_legal = |result: &Value| Some(!judge(&context.with_result(read, result.clone()))?.is_violation()?);
+        let is_legal = |result: &Value| Some(!judge(&context.with_results([(read, result.clone())]))?.is_violation()?);
         LegalResults::among(object, read, candidates, tried, is_legal)
     }
 

@@ -6,8 +6,11 @@
 //! In `put 1, (a lost span), get → 2, put 3, get → 1`, the loss explains the first read. So [`rest`] checks the key before and
 //! after the gap, and finds the second read, which nothing explains.
 
+mod earlier;
 mod keyless;
+mod killed;
 mod losses;
+mod offsets;
 mod outdated;
 mod rest;
 mod retries;
@@ -16,7 +19,8 @@ mod skew;
 
 pub(crate) use keyless::unknown_change;
 
-use super::Prepared;
+use super::{Prepared, SilentInstance, Surroundings};
+use crate::history::commands::PLAUSIBLE_SKEW_NANOS;
 use crate::history::{History, OPEN, Period, Placement, Status};
 use crate::properties::{PropertyEntry, linearizability};
 use crate::verdict::{Because, Cause, CauseKind, Counterexample, Outcome, Verdict};
@@ -55,31 +59,52 @@ struct Gap {
 }
 
 /// Which excuses a check admits.
-#[derive(Clone, Copy, PartialEq, Eq)]
-pub(super) enum Admitted {
-    All,
+#[derive(Clone, Copy)]
+pub(super) enum Admitted<'s> {
+    All(Option<&'s dyn Surroundings>),
     /// The caller trusts the clocks, or has allowed for them.
-    AllButSkew,
+    AllButSkew(Option<&'s dyn Surroundings>),
     /// For histories that we have made up, and which therefore lack nothing.
     Retries,
 }
 
 /// The excuses in the order in which they are asked.
-fn all(admitted: Admitted) -> Vec<Box<dyn Excuse>> {
-    let mut excuses: Vec<Box<dyn Excuse>> = vec![
+fn all<'s>(admitted: Admitted<'s>, history: &History) -> Vec<Box<dyn Excuse + 's>> {
+    let (surroundings, doubts_clocks) = match admitted {
+        Admitted::All(surroundings) => (surroundings, true),
+        Admitted::AllButSkew(surroundings) => (surroundings, false),
+        Admitted::Retries => return vec![Box::new(retries::RetriedWrites::default())],
+    };
+    // A loss has the times of one host.
+    let plausible = if doubts_clocks && history.has_several_hosts() { PLAUSIBLE_SKEW_NANOS } else { 0 };
+    let skew = history.skew().max(plausible);
+
+    let mut excuses: Vec<Box<dyn Excuse + 's>> = vec![
+        Box::new(earlier::EarlierOperations::default()),
         Box::new(retries::RetriedWrites::default()),
-        Box::new(losses::LostOperations::Known),
+        Box::new(losses::LostOperations { is_silence: false, skew }),
         Box::new(keyless::KeylessChange::default()),
         Box::new(sampling::SampledTraces),
-        Box::new(losses::LostOperations::OfSilentClients),
-        Box::new(skew::SkewedClocks),
+        Box::new(losses::LostOperations { is_silence: true, skew }),
     ];
-    excuses.retain(|excuse| match admitted {
-        Admitted::All => true,
-        Admitted::AllButSkew => excuse.id() != skew::SkewedClocks.id(),
-        Admitted::Retries => excuse.id() == retries::ID,
-    });
+    if let Some(surroundings) = surroundings {
+        excuses.push(Box::new(killed::KilledWriter::new(surroundings)));
+    }
+    if doubts_clocks {
+        excuses.extend(surroundings.map(|it| Box::new(offsets::ProvenOffsets::new(it)) as Box<dyn Excuse + 's>));
+        excuses.push(Box::new(skew::SkewedClocks));
+    }
     excuses
+}
+
+/// The counterexample that remains of one, by the verdict of a check that allows for a gap.
+fn among(verdict: &Verdict, example: &Counterexample) -> Option<Answer> {
+    let Verdict::Violated(found) = verdict else { return None };
+    let remaining = found.iter().find(|found| found.partition == example.partition)?;
+    // The first one says more, since it knows the times and the start.
+    let is_same = remaining.failed_at == example.failed_at
+        && remaining.operations.iter().all(|it| example.operations.contains(it));
+    Some(Answer::Remains(if is_same { example } else { remaining }.clone()))
 }
 
 /// The question that an excuse answers.
@@ -169,7 +194,7 @@ struct Hearing<'c, 'h> {
     check: &'c Prepared<'h>,
     property: &'static PropertyEntry,
     outcome: &'c Outcome,
-    excuses: Vec<Box<dyn Excuse>>,
+    excuses: Vec<Box<dyn Excuse + 'c>>,
 }
 
 impl Hearing<'_, '_> {
@@ -213,11 +238,11 @@ pub(super) fn weigh(
     check: &Prepared<'_>,
     property: &'static PropertyEntry,
     mut outcome: Outcome,
-    admitted: Admitted,
+    admitted: Admitted<'_>,
     conclude: impl FnOnce(Outcome) -> Outcome,
 ) -> Outcome {
     let Verdict::Violated(examples) = &outcome.verdict else { return conclude(outcome) };
-    let hearing = Hearing { check, property, outcome: &outcome, excuses: all(admitted) };
+    let hearing = Hearing { check, property, outcome: &outcome, excuses: all(admitted, check.history) };
 
     let mut standing = Vec::new();
     let mut marks = Vec::new();
@@ -240,6 +265,8 @@ pub(super) fn weigh(
             }
         }
     }
+
+    drop(hearing);
 
     // Of several causes, a limit comes first, and then the excuse that was needed last.
     let foremost = acquittals.into_iter().rev().max_by_key(|acquittal| (acquittal.is_undecided(), acquittal.rank));

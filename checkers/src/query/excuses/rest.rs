@@ -1,9 +1,9 @@
-//! Checks a key before and after a gap that has explained one of its violations. After each gap, it starts in an unknown state.
+//! Checks an object before and after a gap that has explained one of its violations. After each gap, it starts in an unknown state.
 
-use super::{Acquittal, Gap, Hearing, Suspicion, is_memoryless};
-use crate::history::{OPEN, Period, Recording, Status, Value};
-use crate::query::Query;
-use crate::query::partial::{extended, renumber};
+use super::{Acquittal, Gap, Hearing, Suspicion};
+use crate::history::{OPEN, Period, Status, Value};
+use crate::models::store::Store;
+use crate::properties::{Object, linearizability};
 use crate::verdict::{Counterexample, Verdict};
 use std::collections::BTreeSet;
 
@@ -19,22 +19,17 @@ pub(super) fn unexplained(
     key: &Value,
     first: Acquittal,
 ) -> Result<Counterexample, Acquittal> {
-    if !is_memoryless(hearing.check, hearing.property) {
+    // A custom model may know operations by their indices.
+    let check = hearing.check;
+    let can_resume = check.custom.is_none() && check.entry.can_start_unknown() && !check.model.as_any().is::<Store>();
+    let object = check.objects.binary_search_by(|(own, _)| own.cmp(key)).ok().map(|at| &check.objects[at]);
+    let Some(object) = object.filter(|_| can_resume && hearing.property.id == linearizability::ENTRY.id) else {
         return Err(first);
-    }
+    };
 
     let gap = first.gap;
-    let indices = hearing.check.operations_on(key);
-    let mut rest = Rest {
-        hearing,
-        key,
-        indices,
-        steps_back: 0,
-        undecided: 0,
-        is_cut_short: false,
-        kept: None,
-        has_dropped: false,
-    };
+    let mut rest =
+        Rest { hearing, object, steps_back: 0, undecided: 0, is_cut_short: false, kept: None, has_dropped: false };
     if let Some(example) = rest.before(None, gap.from).or_else(|| rest.after(gap.until)) {
         return Ok(example);
     }
@@ -51,8 +46,7 @@ pub(super) fn unexplained(
 
 struct Rest<'r, 'h> {
     hearing: &'r Hearing<'r, 'h>,
-    key: &'r Value,
-    indices: &'r [u32],
+    object: &'r Object,
     steps_back: usize,
     undecided: usize,
     is_cut_short: bool,
@@ -117,22 +111,11 @@ impl Rest<'_, '_> {
             return None;
         }
 
-        let check = self.hearing.check;
-        let whole = check.history.recording();
-        let recording = Recording {
-            is_excerpt: true,
-            start_deadline: whole.start_deadline.filter(|_| period.since.is_none()),
-            ..whole.of_keys([self.key])
-        };
-        let history = extended(check.history, &[], self.indices, period)?.recorded(recording);
-        let query = Query { model: Some(check.entry.id), options: &check.options, ..check.query.clone() };
-        let verdict = check.again(&history, &query).ok()?.settle(self.hearing.property).verdict;
+        let verdict = self.hearing.check.within(self.object, period, self.hearing.property)?;
         let Verdict::Violated(mut found) = verdict else { return None };
 
         // The excuses see the whole history, in which an operation across an end of the period has its own end.
-        let mut example = found.swap_remove(0);
-        renumber(&mut example, &history, self.indices);
-        Some(self.hearing.ask_all(example, period).map_err(|acquittal| self.note(acquittal)))
+        Some(self.hearing.ask_all(found.swap_remove(0), period).map_err(|acquittal| self.note(acquittal)))
     }
 
     fn note(&mut self, acquittal: Acquittal) -> Gap {
@@ -148,14 +131,17 @@ impl Rest<'_, '_> {
     }
 
     fn times(&self) -> impl Iterator<Item = (i64, i64)> {
-        self.indices.iter().filter_map(|&index| self.hearing.check.history.time_ns(index as usize))
+        self.object.1.iter().filter_map(|&index| self.hearing.check.history.time_ns(index as usize))
     }
 
     /// The first time from `since` on at which no completed write is running.
     fn next_pause_in_writes(&self, since: i64) -> i64 {
         let check = self.hearing.check;
-        let is_write = |&&index: &&u32| check.history.operation(index).status == Status::Ok && check.overwrites(index);
-        let writes = self.indices.iter().filter(is_write);
+        let is_write = |&&index: &&u32| {
+            check.history.operation(index).status == Status::Ok
+                && check.model.only_reads(check.history, index) == Ok(false)
+        };
+        let writes = self.object.1.iter().filter(is_write);
         let times: BTreeSet<(i64, i64)> = writes.filter_map(|&index| check.history.time_ns(index as usize)).collect();
         times
             .into_iter()

@@ -122,5 +122,8 @@ fn verdict(case: &Case<'_, '_>, history: &History) -> Option<Verdict> {
     let query = Query { model: Some(case.check.entry.id), shrink: Shrink::Auto, budget, ..given.clone() };
 
     let check = case.check.again(history, &query).ok()?;
-    Some(weigh(&check, case.property, check.settle(case.property), Admitted::AllButSkew, |outcome| outcome).verdict)
+    Some(
+        weigh(&check, case.property, check.settle(case.property), Admitted::AllButSkew(None), |outcome| outcome)
+            .verdict,
+    )
 }

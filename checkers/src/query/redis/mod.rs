@@ -22,6 +22,7 @@ use crate::properties::{Object, PropertyEntry, Subject, linearizability};
 use crate::verdict::{Because, Counterexample, Verdict};
 use rayon::prelude::*;
 use std::collections::BTreeMap;
+use std::sync::Arc;
 
 /// What a brief search may spend on each command of a long history.
 const STEPS_PER_COMMAND: u64 = 1 << 8;
@@ -31,7 +32,7 @@ const UNTRACED: &str = "a client that is not instrumented may have written the k
 
 impl Prepared<'_> {
     pub(super) fn premises(&self) -> Premises {
-        Premises::new(self.history, Options(&self.options), !self.has_unknown_starts())
+        Premises::new(self.history, Options(&self.options), !self.is_start_open())
     }
 
     pub(super) fn checks_commands(&self) -> bool {
@@ -39,7 +40,7 @@ impl Prepared<'_> {
     }
 
     /// The models of the keys that are more than registers.
-    pub(super) fn redis_models(&self, is_start_known: bool) -> BTreeMap<Value, Box<dyn AnyModel>> {
+    pub(super) fn redis_models(&self, is_start_known: bool) -> BTreeMap<Value, Arc<dyn AnyModel>> {
         if !self.checks_commands() {
             return BTreeMap::new();
         }
@@ -47,7 +48,7 @@ impl Prepared<'_> {
         let premises = Premises::new(self.history, Options(&self.options), is_start_known);
         let model_of = |(key, indices): &Object| {
             let model = self.history.is_cache_key(key).then(|| RedisString::new(self.history, indices, &premises))?;
-            model.is_needed(self.history, indices).then(|| (key.clone(), Box::new(model) as Box<dyn AnyModel>))
+            model.is_needed(self.history, indices).then(|| (key.clone(), Arc::new(model) as Arc<dyn AnyModel>))
         };
         match &self.objects[..] {
             [only] => model_of(only).into_iter().collect(),

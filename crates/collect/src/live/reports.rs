@@ -101,6 +101,11 @@ impl Reporter for Reports {
         self.options.order.trusts_times() || self.options.order == OperationOrder::Times(Clocks::Auto)
     }
 
+    fn clock_uncertainty(&self) -> i64 {
+        let OperationOrder::Times(Clocks::Within(bounds)) = &self.0.order else { return 0 };
+        bounds.processes.iter().map(|(_, most)| *most).fold(bounds.difference, i64::max)
+    }
+
     fn retraction(&self, report: &Report) -> Option<(&'static ModelEntry, i64, Report)> {
         let violated = || report.results.iter().filter(|result| result.answer == Answer::Violated);
         let model = models::find(&violated().next()?.model)?;

@@ -1,5 +1,7 @@
 //! How a check finds out which operations came before others: by their times, whose clocks may differ, or causally.
 
+use super::request::Source;
+use super::surroundings::SpanSurroundings;
 use causet_checkers::history::{History, OPEN};
 use causet_checkers::order::Sort;
 use causet_checkers::{ClockBounds, Clocks, HappensBefore};
@@ -28,8 +30,8 @@ impl Default for OperationOrder {
 }
 
 /// An [`OperationOrder`] for one history.
-pub(crate) enum KnownOrder {
-    Times(Clocks),
+pub(crate) enum KnownOrder<'s> {
+    Times(Clocks, Option<SpanSurroundings<'s>>),
     Causal(HappensBefore),
 }
 
@@ -41,11 +43,19 @@ impl OperationOrder {
     }
 
     /// The order of these operations, which come from spans or from a history.
-    pub(crate) fn of(&self, history: &History, spans: Option<&SpanStore>) -> Result<KnownOrder, String> {
+    pub(crate) fn of<'s>(
+        &self,
+        history: &History,
+        source: &Source<'s>,
+        is_lenient: bool,
+    ) -> Result<KnownOrder<'s>, String> {
+        let spans = source.spans;
+        // The clients of a run record every operation, with one clock.
+        let around = spans.filter(|_| source.run.is_none()).map(|spans| SpanSurroundings::new(spans, is_lenient));
         let traces = |option: &str| spans.ok_or(format!("{option} needs traces, but this is a history without them"));
         Ok(match self {
-            Self::Times(clocks) => KnownOrder::Times(clocks.clone()),
-            Self::MeasuredTimes => KnownOrder::Times(measured(history, traces("--clock-uncertainty traces")?)?),
+            Self::Times(clocks) => KnownOrder::Times(clocks.clone(), around),
+            Self::MeasuredTimes => KnownOrder::Times(measured(history, traces("--clock-uncertainty traces")?)?, around),
             Self::Causal => KnownOrder::Causal(causal(history, traces("--order causal")?)?),
         })
     }
@@ -60,16 +70,16 @@ pub fn clocks_within(difference: &ClockDifference) -> Clocks {
 }
 
 /// The span of each operation, failed ones last.
-fn spans_of(history: &History) -> impl Iterator<Item = usize> {
+pub(super) fn spans_of(history: &History) -> impl Iterator<Item = usize> {
     (0..history.len() + history.failed()).map_while(|operation| history.position(operation)).map(|span| span as usize)
 }
 
 fn measured(history: &History, spans: &SpanStore) -> Result<Clocks, String> {
-    let offsets = ClockOffsets::new(spans, &Family::new(spans));
+    let offsets = ClockOffsets::of_hosts(spans, &Family::new(spans));
     let mut of_process: Vec<Option<StoredSpan<'_>>> = vec![None; history.processes().len()];
     for (operation, span) in (0..).zip(spans_of(history)) {
         let (process, span) = (history.operation(operation).process as usize, spans.span(span));
-        if of_process[process].get_or_insert(span).process_identity().clock != span.process_identity().clock {
+        if offsets.clock(*of_process[process].get_or_insert(span)) != offsets.clock(span) {
             return Err(format!(
                 "the operations of {} have times of several clocks",
                 history.process(operation as usize)

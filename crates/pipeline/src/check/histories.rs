@@ -347,8 +347,10 @@ impl CheckOptions {
     ) {
         let lost = source.lost.as_ref().filter(|_| !self.lenient).map(|lost| lost_data(lost));
         let order = match history.is_empty() {
-            true => Ok(KnownOrder::Times(Clocks::Exact)),
-            false => self.order.of(history, source.spans).map_err(|missing| Unknown::new("missing-data", missing)),
+            true => Ok(KnownOrder::Times(Clocks::Exact, None)),
+            false => {
+                self.order.of(history, source, self.lenient).map_err(|missing| Unknown::new("missing-data", missing))
+            }
         };
         let of_run = Vec::from_iter(source.run.as_ref().map(|_| causet_lab::unchecked_results()));
         let options = [&of_run, source.model_options, &self.model_options].concat();
@@ -372,7 +374,7 @@ impl CheckOptions {
             Some(_) => Some(Answer::Unknown),
             None => has_nothing_for(history, property).then_some(Answer::Empty),
         };
-        let order = order.unwrap_or(KnownOrder::Times(Clocks::Exact));
+        let order = order.unwrap_or(KnownOrder::Times(Clocks::Exact, None));
 
         // `strongest` uses whatever time is left, so it comes last.
         let mut turns = Vec::from_iter(self.property_ids().filter(|id| source.property.is_none_or(|only| only == *id)));
@@ -417,7 +419,7 @@ impl CheckOptions {
         }
         self.restore_order(&mut report.results[first_result..]);
 
-        let has_other_order = !matches!(&order, KnownOrder::Times(clocks) if clocks.are_exact());
+        let has_other_order = !matches!(&order, KnownOrder::Times(clocks, _) if clocks.are_exact());
         let how = CheckedAs { query: query.clone(), begins_late: source.spans.is_some(), has_other_order };
         let checked = Checked { history, carrier: source.spans, how, first_result };
         let prepared = prepared.and_then(Result::ok).filter(|_| cause.is_none());

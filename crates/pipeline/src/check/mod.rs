@@ -26,6 +26,7 @@ mod servers;
 mod silence;
 pub(super) mod spans;
 pub(super) mod suggest;
+mod surroundings;
 pub(super) mod unread;
 pub(super) mod why;
 pub(super) mod witness;

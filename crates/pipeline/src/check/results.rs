@@ -25,10 +25,10 @@ pub(crate) const STRONGEST: &str = "strongest";
 /// Steps of the search for each level, unless there is another limit: a few seconds.
 const LEVEL_STEPS: u64 = 30_000_000;
 
-impl KnownOrder {
+impl KnownOrder<'_> {
     pub(super) fn check(&self, prepared: &Prepared<'_>, property: &str) -> Result<Outcome, QueryError> {
         match self {
-            Self::Times(clocks) => prepared.check_with_clocks(property, clocks),
+            Self::Times(clocks, spans) => prepared.check_among(property, clocks, spans.as_ref().map(|it| it as _)),
             Self::Causal(order) => prepared.check_in_order(property, order),
         }
     }
@@ -37,7 +37,7 @@ impl KnownOrder {
 /// The result for a property; for `strongest`, also those for the weakest levels that are violated.
 pub(crate) fn judge(
     history: &History,
-    (prepared, query, order): (&Prepared<'_>, &Query<'_>, &KnownOrder),
+    (prepared, query, order): (&Prepared<'_>, &Query<'_>, &KnownOrder<'_>),
     about: &Circumstances<'_>,
     source: &Source<'_>,
     context: &Context,
@@ -51,7 +51,7 @@ pub(crate) fn judge(
         source.locate_doubt(&mut result, history, prepared);
         return Ok(vec![result]);
     }
-    if let KnownOrder::Times(clocks) = order {
+    if let KnownOrder::Times(clocks, _) = order {
         clocks.fit(history)?;
     }
     // A level that is hard to decide must not hide the others.
@@ -114,7 +114,7 @@ fn withhold_real_time(levels: &mut [LevelAnswer]) {
 pub(super) fn add_hidden_anomalies(
     result: &mut CheckResult,
     history: &History,
-    (query, order): (&Query<'_>, &KnownOrder),
+    (query, order): (&Query<'_>, &KnownOrder<'_>),
     about: &Circumstances<'_>,
     source: &Source<'_>,
 ) {

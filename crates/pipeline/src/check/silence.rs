@@ -14,7 +14,7 @@ use causet_report::units::counted;
 pub(super) struct SilenceCheck<'a> {
     pub history: &'a History,
     pub query: &'a Query<'a>,
-    pub order: &'a KnownOrder,
+    pub order: &'a KnownOrder<'a>,
     pub about: Circumstances<'a>,
     pub source: &'a Source<'a>,
 }

@@ -48,6 +48,8 @@ impl Needs {
 pub(super) struct Reply {
     pub version: Option<u32>,
     pub initial: Option<u32>,
+    /// The state that stands for all states.
+    pub unknown: Option<u32>,
     pub needs: Option<Needs>,
     pub partitions: bool,
     /// Whether the model has searched for a linearization itself.

@@ -253,7 +253,10 @@ class Runner:
         self.model = self.model or load(self.path)
         initial = self.number(self.model.initial(**request["options"]))
         has_partitions = self.optional("partition") is not None
-        return {"version": VERSION, "initial": initial, "partitions": has_partitions, "lookahead": True}
+        reply = {"version": VERSION, "initial": initial, "partitions": has_partitions, "lookahead": True}
+        if callable(getattr(self.model, "unknown", None)):
+            reply["unknown"] = self.number(self.model.unknown(**request["options"]))
+        return reply
 
     def optional(self, name: str) -> Callable[[Any], Any] | None:
         function = getattr(self.model, name, None)

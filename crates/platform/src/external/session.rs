@@ -51,6 +51,7 @@ pub struct ModelSession {
     exchange: Arc<Mutex<Exchange>>,
     operations: Arc<Operations>,
     initial: u32,
+    unknown: Option<u32>,
     /// What the model was given of each operation.
     pub needs: Needs,
 }
@@ -125,7 +126,13 @@ impl ModelProcess {
         if started.lookahead {
             exchange.lookahead = Lookahead::new(history, ids, operations.partitions.as_deref());
         }
-        Ok(ModelSession { exchange: Arc::clone(&self.0), operations: Arc::new(operations), initial, needs })
+        Ok(ModelSession {
+            exchange: Arc::clone(&self.0),
+            operations: Arc::new(operations),
+            initial,
+            unknown: started.unknown,
+            needs,
+        })
     }
 }
 
@@ -354,6 +361,10 @@ impl Model for ModelSession {
 
     fn initial(&self) -> u32 {
         self.initial
+    }
+
+    fn unknown(&self) -> Option<u32> {
+        self.unknown
     }
 
     fn step(&self, &state: &u32, &id: &u32, next: &mut Vec<u32>) {

@@ -9,7 +9,7 @@ use crate::store::{SpanStore, StoredSpan, Sym};
 use causet_checkers::PlainHistory;
 use causet_checkers::history::commands::{Flush, Parse};
 use causet_checkers::history::{
-    Complete, Completion, History, HistoryBuilder, Loss, OPEN, Period, Placement, Recording, Value,
+    Complete, Completion, Declaration, History, HistoryBuilder, Loss, OPEN, Period, Placement, Recording, Value,
 };
 use causet_checkers::models::Options;
 use causet_checkers::order::Sort;
@@ -151,6 +151,8 @@ pub struct Extraction {
     pub has_simulated_start: bool,
     /// By span: the fields that declare the level of its operation.
     pub(super) declarations: BTreeMap<usize, Value>,
+    /// See [`Recording::crossing`].
+    pub(super) crossing: BTreeMap<u64, i64>,
 }
 
 impl Extraction {
@@ -182,9 +184,12 @@ impl Extraction {
 
     fn add_within_period(&mut self, mut draft: Draft) {
         let is_pending = draft.operation.completion == Completion::Info;
-        match self.scope.period.place(draft.call, draft.ret.filter(|_| !is_pending).unwrap_or(OPEN)) {
+        let is_early = self.scope.period.since.is_some_and(|since| draft.call < since);
+        let ret = draft.ret.filter(|_| !is_pending && !(is_early && self.may_land_late(&draft)));
+        match self.scope.period.place(draft.call, ret.unwrap_or(OPEN)) {
             Placement::Outside => return,
             Placement::Straddling if draft.operation.completion != Completion::Fail => {
+                self.crossing.extend(ret.filter(|_| is_early).map(|ret| (draft.span as u64, ret)));
                 draft.operation.completion = Completion::Info;
             }
             Placement::Straddling | Placement::Inside => {}
@@ -193,6 +198,16 @@ impl Extraction {
             draft.operation.disputed_output = None;
         }
         self.drafts.push(draft);
+    }
+
+    /// Whether it is a write with a weak promise, which may take effect at any time after its call.
+    fn may_land_late(&self, draft: &Draft) -> bool {
+        let Some(Value::Map(fields)) = self.declarations.get(&draft.span) else { return false };
+        let is_weak = |promise: &str| !promise.contains("linearizable") && !promise.contains("strict-serializable");
+        let SpanOperation { function, completion, .. } = &draft.operation;
+        Declaration::in_record(fields).promise.is_some_and(is_weak)
+            && !matches!(&**function, "get" | "read")
+            && *completion != Completion::Fail
     }
 
     pub(super) fn assume(&mut self, span: usize, text: impl Into<Cow<'static, str>>) {
@@ -234,6 +249,8 @@ impl Extraction {
             hosts: self.hosts.clone(),
             losses_by_key: self.handovers.clone(),
             is_excerpt: self.scope.period.since.is_some(),
+            since: self.scope.period.since,
+            crossing: Arc::new(self.crossing.clone()),
             is_cache: self.is_cache,
             has_private_values: self.has_private_values,
             has_numerals: self.has_numerals,

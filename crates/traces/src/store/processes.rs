@@ -90,7 +90,8 @@ impl SpanStore {
     }
 
     /// The short name with namespace and service, since an instance id is unique only within those.
-    pub(crate) fn full_process_name(&self, resource: usize) -> String {
+    #[doc(hidden)]
+    pub fn full_process_name(&self, resource: usize) -> String {
         let Resource { service, instance, .. } = self.resources[resource];
         let namespace = self.process_identities()[resource].namespace;
 

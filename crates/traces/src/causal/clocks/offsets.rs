@@ -6,7 +6,7 @@
 
 use crate::calls::{Call, Family};
 use crate::causal::before::SpanTimes;
-use crate::store::{ClockId, SpanStore, StoredSpan};
+use crate::store::{ClockId, SpanStore, StoredSpan, Sym};
 use std::collections::BTreeMap;
 
 /// How much more may have to be added to one process's times than to another's, at most, in nanoseconds.
@@ -14,6 +14,8 @@ use std::collections::BTreeMap;
 pub struct ClockOffsets {
     /// The number of each process, by its clock.
     processes: BTreeMap<ClockId, usize>,
+    /// By machine: the clock that stands for all of its processes. Empty if each process has its own.
+    hosts: BTreeMap<Sym, ClockId>,
     /// The smallest bound for each pair of processes with calls between them: the first one minus the second one.
     bounds: BTreeMap<(usize, usize), i64>,
 }
@@ -21,7 +23,26 @@ pub struct ClockOffsets {
 impl ClockOffsets {
     /// From all requests, and from the replies that reached their clients. O(spans · log processes).
     pub fn new(store: &SpanStore, family: &Family) -> Self {
-        let mut made = Self::default();
+        Self::default().with_calls(store, family)
+    }
+
+    /// The same if the processes of a machine share its clock.
+    #[doc(hidden)]
+    pub fn of_hosts(store: &SpanStore, family: &Family) -> Self {
+        let named = store.process_identities().iter().filter(|process| process.machine != Sym::EMPTY);
+        let hosts = named.map(|process| (process.machine, process.clock)).collect();
+        Self { hosts, ..Self::default() }.with_calls(store, family)
+    }
+
+    /// The clock that a span's times come from.
+    #[doc(hidden)]
+    pub fn clock(&self, span: StoredSpan<'_>) -> ClockId {
+        let process = span.process_identity();
+        self.hosts.get(&process.machine).copied().unwrap_or(process.clock)
+    }
+
+    fn with_calls(self, store: &SpanStore, family: &Family) -> Self {
+        let mut made = self;
         let times = SpanTimes::new(store, family);
         let devices = family.devices(store);
         let is_bound = |call: &Call<'_>| call.is_synchronous() && devices.are_comparable(call.caller, call.callee);
@@ -38,7 +59,7 @@ impl ClockOffsets {
 
     fn number(&mut self, span: StoredSpan<'_>) -> usize {
         let next = self.processes.len();
-        *self.processes.entry(span.process_identity().clock).or_insert(next)
+        *self.processes.entry(self.clock(span)).or_insert(next)
     }
 
     fn bound(&mut self, from: usize, to: usize, most: i128) {
@@ -53,9 +74,8 @@ impl ClockOffsets {
     /// # Errors
     /// If no constant differences fit all calls: a clock was changed while the traces were recorded.
     pub fn from(&self, span: StoredSpan<'_>, others: &[StoredSpan<'_>]) -> Result<Vec<Option<i64>>, String> {
-        let same =
-            |other: &StoredSpan<'_>| (other.process_identity().clock == span.process_identity().clock).then_some(0);
-        let Some(&start) = self.processes.get(&span.process_identity().clock) else {
+        let same = |other: &StoredSpan<'_>| (self.clock(*other) == self.clock(span)).then_some(0);
+        let Some(&start) = self.processes.get(&self.clock(span)) else {
             return Ok(others.iter().map(same).collect());
         };
         let mut most = vec![None; self.processes.len()];
@@ -70,7 +90,7 @@ impl ClockOffsets {
                 }
             }
             if is_done {
-                let of = |other: &StoredSpan<'_>| match self.processes.get(&other.process_identity().clock) {
+                let of = |other: &StoredSpan<'_>| match self.processes.get(&self.clock(*other)) {
                     Some(&at) => most[at],
                     None => same(other),
                 };

@@ -6,7 +6,7 @@
 
 use super::super::versions::{INITIAL, Use, Versions};
 use crate::history::{History, Numbers};
-use crate::models::{Model, Set, SetOp, WarmKeys};
+use crate::models::{KeyModels, Model, Set, SetOp};
 use crate::order::PackedLists;
 use crate::search::problem::{Item, NEVER, Problem};
 use crate::search::repair::{Clause, Order, Pair, Rules};
@@ -52,7 +52,7 @@ impl Effects {
         let mut all = Self { effects, cells: objects.len(), offsets: vec![0], has_appends: false };
         for (cell, object) in (0..).zip(objects) {
             let model =
-                model.downcast_ref::<WarmKeys>().map_or(model, |keys| keys.of_operations(history, object).as_any());
+                model.downcast_ref::<KeyModels>().map_or(model, |keys| keys.of_operations(history, object).as_any());
             let Versions { uses, values, has_appends } = Versions::of(model, history, object)?;
             for (index, used) in object.iter().zip(uses) {
                 all.effects[indices.binary_search(index).ok()?] = Effect::One { cell, used };

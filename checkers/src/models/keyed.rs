@@ -1,4 +1,4 @@
-//! Keys and registers that held a value before the recording began, each one its own.
+//! Keys with a model of their own: one that held a value before the recording began, one in an unknown state, or a Redis string.
 
 use super::cas_register::one_value_methods;
 use super::kv::Op;
@@ -8,10 +8,10 @@ use super::results::with_results;
 use super::{Access, AnyModel, BadOption, Call, Kv, Model, ModelEntry, Options, Transitions, Unsupported};
 use crate::budget::Stop;
 use crate::history::{History, Value};
-use crate::search::AnyStream;
 use crate::specification::{Refused, Replayed};
 use std::any::Any;
 use std::collections::BTreeMap;
+use std::sync::Arc;
 
 /// A key that starts with a value. Unlike in [`Kv`], a `delete` does not bring that value back.
 #[derive(Clone)]
@@ -63,41 +63,41 @@ impl ModelEntry {
     }
 }
 
-/// A model whose keys have different start states.
-pub(crate) struct WarmKeys {
-    /// The model of the keys that start absent. It also parses operations, which does not depend on the start.
-    pub(crate) cold: Box<dyn AnyModel>,
-    pub(crate) warm: BTreeMap<Value, Box<dyn AnyModel>>,
+/// A model in which some keys have their own.
+pub(crate) struct KeyModels {
+    /// The model of all other keys. It also parses operations, which does not depend on the start.
+    pub(crate) shared: Arc<dyn AnyModel>,
+    pub(crate) own: BTreeMap<Value, Arc<dyn AnyModel>>,
 }
 
 impl dyn AnyModel + '_ {
     /// The model of a key that starts absent.
     pub(crate) fn cold(&self) -> &dyn AnyModel {
-        self.as_any().downcast_ref::<WarmKeys>().map_or(self, |keys| &*keys.cold)
+        self.as_any().downcast_ref::<KeyModels>().map_or(self, |keys| keys.shared.cold())
     }
 
     /// The model of one key.
     pub(crate) fn of_key(&self, key: &Value) -> &dyn AnyModel {
-        self.as_any().downcast_ref::<WarmKeys>().map_or(self, |keys| keys.of(key))
+        self.as_any().downcast_ref::<KeyModels>().map_or(self, |keys| keys.of(key))
     }
 }
 
-impl WarmKeys {
+impl KeyModels {
     fn parser(&self, history: &History, index: u32) -> &dyn AnyModel {
         let own = history.has_commands().then(|| self.of(&history.operation(index).key));
-        own.filter(|model| model.as_any().is::<RedisString>()).unwrap_or(&*self.cold)
+        own.filter(|model| model.as_any().is::<RedisString>()).unwrap_or(self.shared.cold())
     }
 
     fn of(&self, key: &Value) -> &dyn AnyModel {
-        &**self.warm.get(key).unwrap_or(&self.cold)
+        self.own.get(key).unwrap_or(&self.shared).of_key(key)
     }
 
     pub(crate) fn of_operations(&self, history: &History, indices: &[u32]) -> &dyn AnyModel {
-        indices.first().map_or(&*self.cold, |&index| self.of(&history.operation(index).key))
+        indices.first().map_or(self.shared.cold(), |&index| self.of(&history.operation(index).key))
     }
 }
 
-impl AnyModel for WarmKeys {
+impl AnyModel for KeyModels {
     fn prepare<'m>(
         &'m self,
         history: &History,
@@ -124,22 +124,18 @@ impl AnyModel for WarmKeys {
     }
 
     fn moved(&self, history: &History, index: u32) -> Option<(Value, bool)> {
-        self.cold.moved(history, index)
+        self.shared.moved(history, index)
     }
 
     fn is_read(&self, call: &Call<'_>) -> Result<bool, Unsupported> {
-        self.cold.is_read(call)
+        self.shared.is_read(call)
     }
 
     fn blank(&self) -> Value {
-        self.cold.blank()
+        self.shared.blank()
     }
 
     fn as_any(&self) -> &dyn Any {
         self
-    }
-
-    fn stream(self: Box<Self>, limit: usize) -> Box<dyn AnyStream> {
-        self.cold.stream(limit)
     }
 }

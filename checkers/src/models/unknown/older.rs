@@ -1,0 +1,210 @@
+//! Elements that were in a collection before its recording began: `dequeue → 7` is right without an `enqueue 7`.
+//!
+//! An older element is taken to differ from the recorded ones and from the other older ones. Otherwise, every duplicate delivery
+//! would pass.
+
+use crate::history::{History, Operation, Status, Value};
+use crate::models::{AnyModel, Call, Model, ModelEntry, Set, Unsupported};
+use crate::order::Sort;
+use std::collections::{BTreeMap, BTreeSet};
+
+/// The older elements of one collection, as far as its results show them.
+#[derive(Default)]
+pub(crate) struct OlderElements {
+    pub(crate) elements: BTreeSet<Value>,
+    /// The operations that are only about one of them, in ascending order.
+    pub(crate) omitted: Vec<u32>,
+    /// The operations that return a list with some of them, each with the rest of that list.
+    pub(crate) rests: Vec<(u32, Value)>,
+}
+
+impl ModelEntry {
+    /// The function that inserts an element, if its objects are collections.
+    pub(crate) fn insertion(&self) -> Option<&'static str> {
+        match self.family {
+            "fifo-queue" => Some("enqueue"),
+            "stack" => Some("push"),
+            "priority-queue" => Some("insert"),
+            "set" => Some(if self.id == "broadcast" { "broadcast" } else { "add" }),
+            "list" => Some("append"),
+            _ => None,
+        }
+    }
+}
+
+impl OlderElements {
+    /// `indices` include the failed operations, whose elements are not old. `insertion` is [`ModelEntry::insertion`].
+    pub(crate) fn of(history: &History, indices: &[u32], model: &dyn AnyModel, insertion: &str) -> Self {
+        let is_set = model.as_any().is::<Set>();
+        let removed = |index: u32| model.moved(history, index).filter(|(_, is_inserted)| !is_inserted).map(|it| it.0);
+        let inserted = |index: u32| {
+            let Operation { input, output, .. } = history.operation(index);
+            let is_insertion =
+                history.function(index as usize) == insertion && !(is_set && *output == Value::Bool(false));
+            is_insertion.then(|| model.moved(history, index).map_or_else(|| input.clone(), |(element, _)| element))
+        };
+
+        let mut first_insertions: BTreeMap<Value, i64> = BTreeMap::new();
+        for (element, operation) in indices.iter().filter_map(|&it| Some((inserted(it)?, history.operation(it)))) {
+            // A member of a set may be added again, but a message that is sent later was not in its queue before.
+            let call = if is_set { operation.call } else { i64::MIN };
+            first_insertions.entry(element).and_modify(|first| *first = call.min(*first)).or_insert(call);
+        }
+
+        let mut returned =
+            Vec::from_iter(indices.iter().copied().filter(|&it| history.operation(it).status == Status::Ok));
+        returned.order_by_number(|&index| history.operation(index).ret);
+
+        let mut older = Self::default();
+        for &index in &returned {
+            let operation = history.operation(index);
+            let is_old = |element: &Value| first_insertions.get(element).is_none_or(|call| *call > operation.ret);
+            match removed(index) {
+                // A second removal stays, and shows the duplicate.
+                Some(element) => {
+                    older.omitted.extend((is_old(&element) && older.elements.insert(element)).then_some(index))
+                }
+                None => older.elements.extend(found(history, index).iter().filter(|it| is_old(it)).cloned()),
+            }
+        }
+
+        for &index in indices.iter().filter(|_| !older.elements.is_empty()) {
+            let Operation { input, output, .. } = history.operation(index);
+            let is_old = |element: &Value| older.elements.contains(element);
+            match output.as_list().filter(|_| lists_elements(history, index)) {
+                Some(list) if list.iter().any(is_old) => {
+                    older.rests.push((index, Value::list(list.iter().filter(|it| !is_old(it)).cloned())));
+                }
+                None if is_set && is_old(input) => older.omitted.push(index),
+                _ => {}
+            }
+        }
+        older.omitted.sort_unstable();
+        older
+    }
+}
+
+fn lists_elements(history: &History, index: u32) -> bool {
+    matches!(history.function(index as usize), "read" | "drain")
+}
+
+/// The elements that an operation found in a collection, other than by removing one from a queue or a stack.
+fn found(history: &History, index: u32) -> &[Value] {
+    let Operation { input, output, .. } = history.operation(index);
+    match (history.function(index as usize), output.as_bool()) {
+        ("contains" | "remove", Some(true)) | ("add", Some(false)) => std::slice::from_ref(input),
+        _ => output.as_list().filter(|_| lists_elements(history, index)).unwrap_or_default(),
+    }
+}
+
+/// Which element a collection gives out next.
+#[derive(Clone, Copy, PartialEq, Eq)]
+pub(super) enum Discipline {
+    OldestFirst,
+    NewestFirst,
+    Any,
+}
+
+/// A queue or a stack that may start with older elements.
+pub(super) struct WithOlder<M> {
+    pub(super) model: M,
+    pub(super) discipline: Discipline,
+    pub(super) older: BTreeSet<Value>,
+}
+
+#[derive(Clone, Debug, PartialEq, Eq, Hash)]
+pub(super) struct Elements<S> {
+    may_have_older: bool,
+    recorded: S,
+}
+
+#[derive(Clone, Debug, PartialEq, Eq, Hash)]
+pub(super) struct Op<O> {
+    op: O,
+    role: Role,
+}
+
+/// What an operation has to do with older elements.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
+enum Role {
+    Inserts,
+    RemovesOlder,
+    /// It removes a recorded element, if any.
+    Removes,
+    /// It finds or leaves the collection empty, after removing older elements or not.
+    Empties {
+        finds_older: bool,
+    },
+}
+
+impl<M: Model> Model for WithOlder<M> {
+    type State = Elements<M::State>;
+    type Op = Op<M::Op>;
+
+    fn parse(&self, call: &Call<'_>) -> Result<Self::Op, Unsupported> {
+        let drained = call.output.and_then(Value::as_list).filter(|_| call.function == "drain").unwrap_or_default();
+        let skipped = match self.discipline {
+            Discipline::OldestFirst => drained.iter().take_while(|it| self.older.contains(it)).count(),
+            _ => drained.len(),
+        };
+        let is_recorded = |(at, element): &(usize, &Value)| *at >= skipped || !self.older.contains(element);
+        let rest = Vec::from_iter(drained.iter().enumerate().filter(is_recorded).map(|(_, element)| element.clone()));
+        let finds_older = rest.len() < drained.len();
+
+        let rest = Value::list(rest);
+        let op = self.model.parse(&Call { output: if finds_older { Some(&rest) } else { call.output }, ..*call })?;
+        let role = match self.model.moved(&op) {
+            Some((_, true)) => Role::Inserts,
+            Some((element, false)) if self.older.contains(&element) => Role::RemovesOlder,
+            None if call.output.is_some() => Role::Empties { finds_older },
+            Some(_) | None => Role::Removes,
+        };
+        Ok(Op { op, role })
+    }
+
+    fn initial(&self) -> Self::State {
+        Elements { may_have_older: false, recorded: self.model.initial() }
+    }
+
+    fn unknown(&self) -> Option<Self::State> {
+        Some(Elements { may_have_older: true, ..self.initial() })
+    }
+
+    fn step(&self, state: &Self::State, Op { op, role }: &Self::Op, next: &mut Vec<Self::State>) {
+        let may_have_older = match role {
+            Role::Empties { finds_older: true } if !state.may_have_older => return,
+            Role::Empties { .. } => false,
+            Role::Inserts => state.may_have_older,
+            Role::Removes | Role::RemovesOlder => state.may_have_older && self.discipline != Discipline::OldestFirst,
+        };
+        let mut recorded = Vec::new();
+        self.model.step(&state.recorded, op, &mut recorded);
+        next.extend(recorded.into_iter().map(|recorded| Elements { may_have_older, recorded }));
+
+        let is_in_reach = self.discipline != Discipline::NewestFirst || state.recorded == self.model.initial();
+        if *role == Role::RemovesOlder && state.may_have_older && is_in_reach {
+            next.push(state.clone());
+        }
+    }
+
+    fn after(&self, op: &Self::Op) -> Option<Vec<Self::State>> {
+        matches!(op.role, Role::Empties { .. }).then(|| vec![self.initial()])
+    }
+
+    fn is_pure(&self, op: &Self::Op) -> bool {
+        self.model.is_pure(&op.op)
+    }
+
+    fn noun(&self) -> &'static str {
+        self.model.noun()
+    }
+
+    fn obstacles(&self, state: &Self::State, op: &Self::Op) -> Vec<(Value, String)> {
+        self.model.obstacles(&state.recorded, &op.op)
+    }
+
+    fn describe(&self, state: &Self::State) -> String {
+        let recorded = self.model.describe(&state.recorded);
+        if state.may_have_older { format!("{recorded} after any older elements") } else { recorded }
+    }
+}

@@ -1,0 +1,68 @@
+//! A key that existed, or not, before the recording began.
+
+use super::shapes::{Condition, Op, Outcome};
+use super::{State, VersionedKv};
+use crate::history::Value;
+
+/// What results have revealed about a key whose value nobody has seen.
+#[derive(Clone, Debug, Default, PartialEq, Eq, Hash)]
+pub(super) struct Unseen {
+    /// The conditions that it does not meet.
+    refused: Vec<Condition>,
+}
+
+impl State {
+    pub(super) fn unknown() -> Self {
+        Self {
+            value: Some(Value::Nil),
+            version: Value::Nil,
+            is_current: false,
+            earlier_value: None,
+            was_deleted: false,
+            unseen: Some(Unseen::default()),
+        }
+    }
+}
+
+impl VersionedKv {
+    /// Only a read and a change that succeeds can tell states apart, so the absent key and the value that they name stand for all.
+    pub(super) fn step_unseen(&self, state: &State, unseen: &Unseen, op: &Op, next: &mut Vec<State>) {
+        let (named, version) = match op {
+            Op::Get(None) | Op::Change { condition: Condition::None, outcome: Outcome::Refused, .. } => {
+                return next.push(state.clone());
+            }
+            Op::Change { condition, outcome: Outcome::Refused, .. } => {
+                let mut refused = unseen.refused.clone();
+                refused.extend((!refused.contains(condition)).then(|| condition.clone()));
+                return next.push(State { unseen: Some(Unseen { refused }), ..state.clone() });
+            }
+            Op::Get(Some((value, version))) => (Some(value), version.as_ref()),
+            Op::Change { condition: Condition::Value(value), .. } => (Some(value), None),
+            Op::Change { condition: Condition::Version(version), .. } => (None, Some(version)),
+            Op::Change { .. } => (None, None),
+        };
+
+        // The version that a change gives may be the first one, or follow any other.
+        let absent = State { value: None, was_deleted: true, unseen: None, ..state.clone() };
+        let present = State { value: Some(named.cloned().unwrap_or_default()), unseen: None, ..state.clone() };
+        let present = match version {
+            Some(version) => State { version: version.clone(), is_current: true, ..present },
+            None => present,
+        };
+
+        let is_possible = |start: &State| {
+            let is_open = |condition: &Condition| match condition {
+                Condition::Version(_) => !start.is_current,
+                Condition::Value(_) => start.value.is_some() && named.is_none(),
+                _ => false,
+            };
+            unseen.refused.iter().all(|condition| is_open(condition) || self.meeting(start, condition).is_none())
+        };
+        let starts = [Some(absent), Some(present).filter(|_| named != Some(&Value::Nil))];
+        for start in starts.into_iter().flatten().filter(is_possible) {
+            // A change with an unknown outcome that had no effect reveals nothing.
+            let is_idle = |after: &State| matches!(op, Op::Change { outcome: Outcome::Unknown, .. }) && *after == start;
+            next.extend(self.next(&start, op).map(|after| if is_idle(&after) { state.clone() } else { after }));
+        }
+    }
+}

@@ -1,0 +1,90 @@
+//! An instance that is killed loses its last batch of spans. Nothing shows that but its silence, and a value that nobody wrote.
+
+use super::{Answer, Case, Excuse, SilentInstance, Surroundings, recorded_times};
+use crate::history::{Status, Value};
+use crate::models::Access;
+use crate::query::Prepared;
+use std::cell::OnceCell;
+use std::collections::BTreeMap;
+
+pub(super) struct KilledWriter<'s> {
+    surroundings: &'s dyn Surroundings,
+    /// The one that fell silent first, among those that wrote.
+    writer: OnceCell<Option<SilentInstance>>,
+}
+
+impl<'s> KilledWriter<'s> {
+    pub(super) fn new(surroundings: &'s dyn Surroundings) -> Self {
+        Self { surroundings, writer: OnceCell::new() }
+    }
+
+    fn writer(&self, check: &Prepared<'_>) -> Option<&SilentInstance> {
+        let writes = |&index: &u32| check.model.only_reads(check.history, index) == Ok(false);
+        let find = || {
+            let silent = self.surroundings.silent_instances(check.history).into_iter();
+            silent.filter(|instance| instance.operations.iter().any(writes)).min_by_key(|instance| instance.since)
+        };
+        self.writer.get_or_init(find).as_ref()
+    }
+}
+
+impl Excuse for KilledWriter<'_> {
+    fn id(&self) -> &'static str {
+        "killed-writer"
+    }
+
+    fn sentence(&self, case: &Case<'_, '_>) -> String {
+        let name = self.writer(case.check).map_or("", |writer| &writer.name);
+        format!(
+            "{name} fell silent while others went on, and a value that nobody wrote was read afterwards; if it was killed, \
+             the span of that write may be lost; `lenient` checks the rest"
+        )
+    }
+
+    fn ask(&self, case: &Case<'_, '_>) -> Answer {
+        let Case { check, example, .. } = *case;
+        // The clients of a cache number their commands, and mark their end.
+        let writer = (!check.history.is_cache_key(&example.partition)).then(|| self.writer(check)).flatten();
+        let Some(writer) = writer else { return Answer::DoesNotApply };
+
+        let unwritten = unwritten(check, check.operations_on(&example.partition));
+        let is_lost = |seen: &Placed| unwritten.get(seen).is_some_and(|first_read| *first_read >= writer.since);
+        match case.results().any(|index| accesses(check, index).0.iter().any(is_lost)) {
+            true => Answer::Explains(case.own_gap()),
+            false => Answer::DoesNotApply,
+        }
+    }
+}
+
+/// A place and its value.
+type Placed = (Value, Value);
+
+/// What an operation read, and what it wrote.
+fn accesses(check: &Prepared<'_>, index: u32) -> (Vec<Placed>, Vec<Placed>) {
+    let (mut read, mut written) = (Vec::new(), Vec::new());
+    for access in check.model.footprint(check.history, index).ok().flatten().unwrap_or_default() {
+        match access {
+            Access::Read { place, value } if value != check.model.blank() => read.push((place, value)),
+            Access::Members(members) => read.extend(members.into_iter().map(|member| (member, Value::Bool(true)))),
+            Access::Write { place, value } => written.push((place, value)),
+            Access::Read { .. } | Access::Other { .. } => {}
+        }
+    }
+    (read, written)
+}
+
+/// The values that no operation wrote, each with the time at which its first read returned.
+fn unwritten(check: &Prepared<'_>, indices: &[u32]) -> BTreeMap<Placed, i64> {
+    let (mut first_reads, mut all_written) = (BTreeMap::new(), Vec::new());
+    for &index in indices {
+        let (read, mut written) = accesses(check, index);
+        all_written.append(&mut written);
+
+        let (_, ret) = recorded_times(check.history, index);
+        for seen in read.into_iter().filter(|_| check.history.operation(index).status == Status::Ok) {
+            first_reads.entry(seen).and_modify(|first: &mut i64| *first = ret.min(*first)).or_insert(ret);
+        }
+    }
+    all_written.iter().for_each(|written| _ = first_reads.remove(written));
+    first_reads
+}

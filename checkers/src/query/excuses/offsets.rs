@@ -1,0 +1,78 @@
+//! The offsets between the clocks of hosts, as far as the calls between them bound those. A violation stands if it does for all.
+
+use super::{Admitted, Answer, Case, Excuse, Gap, Surroundings, weigh};
+use crate::history::OPEN;
+use crate::properties::TimeUse;
+use crate::query::Query;
+use crate::verdict::{CauseKind, Verdict};
+use std::cell::RefCell;
+
+const OFFSETS: &str = "it is violated by the recorded times, but not for all differences between the clocks that the calls \
+                       between the hosts allow; if the clocks agree, pass `--clock-uncertainty 0`";
+
+/// Each clock that serves as the reference costs another check. Any of them is right; a near one only decides more.
+const MAX_REFERENCES: usize = 4;
+
+pub(super) struct ProvenOffsets<'s> {
+    surroundings: &'s dyn Surroundings,
+    checked: RefCell<Vec<Corrected>>,
+}
+
+struct Corrected {
+    corrections: Vec<(i64, i64)>,
+    verdict: Verdict,
+}
+
+impl<'s> ProvenOffsets<'s> {
+    pub(super) fn new(surroundings: &'s dyn Surroundings) -> Self {
+        Self { surroundings, checked: RefCell::default() }
+    }
+
+    /// The verdict if each operation may have happened at any of its corrected times.
+    fn verdict(&self, case: &Case<'_, '_>, corrections: &[(i64, i64)]) -> Option<Verdict> {
+        let history = case.check.history.with_clocks(corrections);
+        let query = Query { model: Some(case.check.entry.id), ..case.check.query.clone() };
+        let check = case.check.again(&history, &query).ok()?;
+        let admitted = Admitted::AllButSkew(Some(self.surroundings));
+        Some(weigh(&check, case.property, check.settle(case.property), admitted, |outcome| outcome).verdict)
+    }
+}
+
+impl Excuse for ProvenOffsets<'_> {
+    fn id(&self) -> &'static str {
+        "clock-offsets"
+    }
+
+    fn sentence(&self, _: &Case<'_, '_>) -> String {
+        OFFSETS.to_owned()
+    }
+
+    fn ask(&self, case: &Case<'_, '_>) -> Answer {
+        let Case { check, example, .. } = *case;
+        if case.property.time == TimeUse::None {
+            return Answer::DoesNotApply;
+        }
+
+        // Only the operations on the reference's host keep their exact order, so each host of the counterexample is tried.
+        let mut checked = self.checked.borrow_mut();
+        let mut is_bounded = false;
+        let references = example.failed_at.iter().chain(&example.operations);
+        for corrections in references.filter_map(|&index| self.surroundings.corrections(check.history, index)) {
+            is_bounded = true;
+            if checked.len() < MAX_REFERENCES && checked.iter().all(|known| known.corrections != corrections) {
+                checked.extend(self.verdict(case, &corrections).map(|verdict| Corrected { corrections, verdict }));
+            }
+            if let Some(remains) = checked.iter().find_map(|known| super::among(&known.verdict, example)) {
+                return remains;
+            }
+        }
+
+        match checked.first().map(|known| &known.verdict).filter(|_| is_bounded) {
+            None => Answer::DoesNotApply,
+            Some(Verdict::Unknown(limit)) if !matches!(limit.kind, CauseKind::MissingData | CauseKind::Unsupported) => {
+                Answer::Undecided(limit.clone())
+            }
+            Some(_) => Answer::Explains(Gap { from: i64::MIN, until: OPEN }),
+        }
+    }
+}

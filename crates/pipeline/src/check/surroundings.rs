@@ -1,0 +1,87 @@
+//! What the spans around some operations show: how the clocks of their hosts may differ, and which instances fell silent.
+
+use super::clocks::spans_of;
+use causet_checkers::history::History;
+use causet_checkers::{SilentInstance, Surroundings};
+use causet_traces::calls::Family;
+use causet_traces::causal::ClockOffsets;
+use causet_traces::store::{ClockId, SpanStore, StoredSpan};
+use std::collections::BTreeMap;
+use std::sync::{Mutex, OnceLock, PoisonError};
+
+/// Twice the interval at which the SDKs export a batch by default.
+const SILENCE_NANOS: u64 = 10_000_000_000;
+
+/// The least and the greatest correction of a clock.
+type Range = (i64, i64);
+
+/// It serves one history, and those that have the same processes.
+pub(crate) struct SpanSurroundings<'s> {
+    spans: &'s SpanStore,
+    /// Whether the user rules out losses that are only possible.
+    is_lenient: bool,
+    offsets: OnceLock<ClockOffsets>,
+    /// By the clock of the reference. A check asks for each operation of each counterexample.
+    corrections: Mutex<BTreeMap<ClockId, Option<Vec<Range>>>>,
+}
+
+impl<'s> SpanSurroundings<'s> {
+    pub(super) fn new(spans: &'s SpanStore, is_lenient: bool) -> Self {
+        Self { spans, is_lenient, offsets: OnceLock::new(), corrections: Mutex::default() }
+    }
+
+    fn ranges(&self, offsets: &ClockOffsets, history: &History, reference: StoredSpan<'_>) -> Option<Vec<Range>> {
+        let mut by_clock = BTreeMap::new();
+        let mut by_process: Vec<Option<Range>> = vec![None; history.processes().len()];
+        for (operation, span) in (0..).zip(spans_of(history).map(|span| self.spans.span(span))) {
+            let (least, greatest) =
+                *by_clock.entry(offsets.clock(span)).or_insert_with(|| range(offsets, reference, span));
+            let known = by_process[history.operation(operation).process as usize].get_or_insert((least, greatest));
+            *known = (least.min(known.0), greatest.max(known.1));
+        }
+        let ranges = Vec::from_iter(by_process.into_iter().map(Option::unwrap_or_default));
+        ranges.iter().any(|range| *range != (0, 0)).then_some(ranges)
+    }
+}
+
+/// The corrections of a span's clock. Where no call bounds it, or a clock was set meanwhile, it is trusted as far as possible.
+fn range(offsets: &ClockOffsets, reference: StoredSpan<'_>, span: StoredSpan<'_>) -> Range {
+    let most = |one, other| offsets.from(one, &[other]).ok().and_then(|most| most[0]);
+    let (least, greatest) = (most(reference, span).map(i64::saturating_neg), most(span, reference));
+    (least.unwrap_or(greatest.unwrap_or(0).min(0)), greatest.unwrap_or(least.unwrap_or(0).max(0)))
+}
+
+impl Surroundings for SpanSurroundings<'_> {
+    fn corrections(&self, history: &History, reference: u32) -> Option<Vec<Range>> {
+        let offsets = self.offsets.get_or_init(|| ClockOffsets::of_hosts(self.spans, &Family::new(self.spans)));
+        let reference = self.spans.span(history.position(reference as usize)? as usize);
+
+        let mut known = self.corrections.lock().unwrap_or_else(PoisonError::into_inner);
+        let entry = known.entry(offsets.clock(reference));
+        entry.or_insert_with(|| self.ranges(offsets, history, reference)).clone()
+    }
+
+    fn silent_instances(&self, history: &History) -> Vec<SilentInstance> {
+        let operations = || (0..history.len() as u32).zip(spans_of(history).map(|span| self.spans.span(span)));
+        let Some(last_call) = operations().map(|(_, span)| span.start()).max().filter(|_| !self.is_lenient) else {
+            return Vec::new();
+        };
+
+        let mut last_spans = vec![0; self.spans.process_identities().len()];
+        for span in self.spans.iter() {
+            let last = &mut last_spans[span.process_id().index()];
+            *last = span.end().max(span.start()).max(*last);
+        }
+
+        let mut silent: BTreeMap<usize, SilentInstance> = BTreeMap::new();
+        for (operation, span) in operations() {
+            let instance = span.process_id().index();
+            if last_spans[instance].saturating_add(SILENCE_NANOS) < last_call {
+                let (name, since) = (|| self.spans.full_process_name(instance), last_spans[instance].cast_signed());
+                let new = || SilentInstance { name: name(), since, operations: Vec::new() };
+                silent.entry(instance).or_insert_with(new).operations.push(operation);
+            }
+        }
+        silent.into_values().collect()
+    }
+}
