@@ -55,7 +55,7 @@ pub(super) static ALL: &[Topic] = &[
     topic!("connections" in "docs/run.md", "Database connections"),
     topic!("coverage" in "docs/run.md", "Coverage"),
     topic!("etcd-robustness" in "docs/reference/jepsen.md", "etcd robustness tests"),
-    topic!("extract" in "docs/reference/live-check.md", "Operations from spans"),
+    topic!("extract"),
     topic!("gate-run" in "docs/gate.md", "Gating a test command"),
     topic!("hard-histories" in "docs/linearizability.md", "Hard histories"),
     topic!("html-limits" in "docs/report.md", "What the report omits"),

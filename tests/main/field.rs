@@ -38,6 +38,11 @@ fn systems_that_were_already_running() {
 }
 
 #[test]
+fn objects_that_were_in_use_and_gaps_that_meet() {
+    run("starts");
+}
+
+#[test]
 fn commands_that_clients_retry() {
     run("retries");
 }

@@ -89,6 +89,7 @@ mod spellings;
 mod split_histories;
 mod stale_leaders;
 mod structure;
+mod surroundings;
 mod tidy;
 mod trace_context;
 mod trace_doubts;

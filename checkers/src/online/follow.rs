@@ -27,6 +27,7 @@ const SHOWN: usize = 8;
 pub(super) struct Follower {
     pub(super) model: &'static ModelEntry,
     stream: Box<dyn AnyStream>,
+    pub(super) begin: i64,
     /// The time up to which operations were checked.
     until: i64,
     /// Operations that run or returned a short time ago.
@@ -50,7 +51,7 @@ impl Follower {
             let stream = model.stream(&Options(options), ORDERS);
             let stream = stream.map_err(|(name, expected)| format!("option `{name}` must be {expected}"))?;
             let (until, recent) = (begin.saturating_add(slack), BTreeMap::new());
-            Ok::<_, String>(Self { model, stream, until, recent, skipped: 0, size: 0, slack, lenient: None })
+            Ok::<_, String>(Self { model, stream, begin, until, recent, skipped: 0, size: 0, slack, lenient: None })
         };
         Ok(Self { lenient: (skew > 0).then(|| with_slack(skew)).transpose()?.map(Box::new), ..with_slack(0)? })
     }

@@ -4,6 +4,8 @@ use super::memory::{allocation, heap_size};
 use crate::history::commands;
 use crate::history::{Complete, Completion, HistoryBuilder, OPEN, Status, Value};
 use crate::models::ModelEntry;
+use crate::vocabulary::fields::{CONDITION, CONTENT, VERSION};
+use crate::vocabulary::named;
 use std::sync::Arc;
 use std::time::Duration;
 
@@ -39,6 +41,11 @@ pub(super) const VALUE_FUNCTIONS: [&str; 6] = ["read", "get", "write", "put", "c
 /// The functions of objects that hold elements: those that add one, and those that remove one.
 pub(super) const ADDING: [&str; 3] = ["enqueue", "push", "insert"];
 pub(super) const REMOVING: [&str; 3] = ["dequeue", "pop", "delete-min"];
+
+/// The value beside a version or a condition, in which the read of a versioned key and its write agree.
+fn without_version(value: &Value) -> &Value {
+    named(value, CONTENT).filter(|_| named(value, VERSION).or(named(value, CONDITION)).is_some()).unwrap_or(value)
+}
 
 impl LiveOperation {
     /// Bytes in memory.
@@ -80,11 +87,11 @@ impl LiveOperation {
     /// The value that it stores.
     pub(super) fn written(&self) -> Option<&Value> {
         match &*self.function {
-            "write" | "put" => Some(&self.input),
+            "write" | "put" => Some(without_version(&self.input)),
             "delete" | commands::REMOVE | commands::TAKE => Some(&Value::Nil),
             commands::INCREMENT => Some(&self.output),
             function if commands::takes_value(function) => Some(&self.input),
-            "cas" => self.input.as_pair().map(|(_, new)| new),
+            "cas" => Some(self.input.as_pair().map_or_else(|| without_version(&self.input), |(_, new)| new)),
             _ => None,
         }
     }
@@ -94,7 +101,7 @@ impl LiveOperation {
         match &*self.function {
             _ if self.status != Status::Ok => None,
             "cas" if self.output == Value::Bool(true) => self.input.as_pair().map(|(old, _)| old),
-            _ => self.is_read().then_some(&self.output),
+            _ => self.is_read().then(|| without_version(&self.output)),
         }
     }
 

@@ -33,6 +33,7 @@ mod stores;
 mod stream;
 mod timeouts;
 mod together;
+mod unknown_starts;
 mod warm;
 mod weak;
 

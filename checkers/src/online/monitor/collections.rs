@@ -1,7 +1,7 @@
 //! Judges the objects that hold more than one value: queues and stacks element by element, and all others in order of time.
 
 use super::{Judged, LINEARIZABLE, Monitor};
-use crate::history::{HistoryBuilder, Value, is_joint};
+use crate::history::{HistoryBuilder, Recording, Value, is_joint};
 use crate::online::follow::Follower;
 use crate::online::object::{Content, Object};
 use crate::online::operation::LiveOperation;
@@ -66,7 +66,12 @@ impl<R: Reporter> Monitor<R> {
 
         let end = object.settled_end(|operation| now >= operation.arrived + self.delay);
         let unknown = object.unknown(object.cleared.unwrap_or(self.began) + self.delay, self.delay);
-        let report = self.reporter.check(key, object.history(key, end, &unknown));
+        let history = object.history(key, end, &unknown);
+        let first_call = object.operations.iter().map(|operation| operation.call).min().unwrap_or(end);
+        let losses = Vec::from_iter(self.losses_during(first_call, end).cloned());
+        let history =
+            if losses.is_empty() { history } else { history.recorded(Recording { losses, ..Recording::default() }) };
+        let report = self.reporter.check(key, history);
 
         let is_decided = report.as_ref().is_ok_and(|report| self.reporter.undecided(report).is_none());
         for operation in object.operations.iter_mut().filter(|operation| operation.call <= end) {
@@ -126,17 +131,18 @@ impl<R: Reporter> Monitor<R> {
         let given: u64 = called.iter_mut().map(LiveOperation::count).sum();
 
         let violation = follower.follow(key, called, end);
-        let skipped = if violation.is_ok() { follower.skipped().min(given) } else { given };
+        let is_excused = matches!(violation, Ok(Some(_))) && self.losses_during(follower.begin, end).next().is_some();
+        let skipped = if violation.is_ok() && !is_excused { follower.skipped().min(given) } else { given };
         self.counts.unchecked += skipped;
         self.counts.checked += given - skipped;
         self.counts.tested += given - skipped;
 
         let violation = violation.map_err(|unsupported| MonitorEvent::Error(unsupported.0))?;
         let Some((history, verdict)) = violation else { return Ok(None) };
-        let report = self.reporter.report(key, follower.model.id, &history, &verdict);
-        self.keep(key, &report);
+        let report = (!is_excused).then(|| self.reporter.report(key, follower.model.id, &history, &verdict));
+        report.iter().for_each(|report| _ = self.keep(key, report));
         self.counts.unchecked += object.start_over(now);
-        Ok(Some(MonitorEvent::Report(report)))
+        Ok(report.map(MonitorEvent::Report))
     }
 
     fn follower(&self, key: &Value, object: &Object, begin: i64) -> Result<Follower, MonitorEvent<R::Report>> {

@@ -76,8 +76,20 @@ impl<R: Reporter> Monitor<R> {
         if known != losses && !self.retractions.is_empty() {
             let from = losses.iter().filter(|loss| !known.contains(loss)).map(|loss| loss.from).min().unwrap_or(OPEN);
             self.revise_violations(from, now);
+
+            let is_no_value = |key: &&Value| self.objects.get(*key).is_some_and(|object| object.is_no_value);
+            self.retract(Some(&Vec::from_iter(self.retractions.keys().filter(is_no_value).cloned())), None, from);
         }
         self.losses = Some(losses);
+    }
+
+    /// The known losses that may lie in a period, whatever the clocks are.
+    pub(super) fn losses_during(&self, from: i64, until: i64) -> impl Iterator<Item = &Loss> {
+        let skew = self.reporter.clock_uncertainty();
+        self.losses
+            .iter()
+            .flatten()
+            .filter(move |loss| loss.overlaps(from.saturating_sub(skew), until.saturating_add(skew)))
     }
 
     /// A loss may show only after a violation that it explains was reported.

@@ -363,7 +363,7 @@ impl Window {
         let known = self.known_values();
         let suspects = self.open.operations.extract_if(.., |it| {
             let can_wait = !it.is_counted && judging.now < it.arrived + WINDOW_DELAYS * judging.delay;
-            can_wait && it.is_read() && !it.output.is_nil() && !known.contains(&it.output)
+            can_wait && it.is_read() && it.found().is_some_and(|value| !value.is_nil() && !known.contains(value))
         });
 
         let before = self.waiting.len();

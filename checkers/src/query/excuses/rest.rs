@@ -134,7 +134,7 @@ impl Rest<'_, '_> {
         self.object.1.iter().filter_map(|&index| self.hearing.check.history.time_ns(index as usize))
     }
 
-    /// The first time from `since` on at which no completed write is running.
+    /// The first time from `since` on at which no completed change is running, whatever the clocks are.
     fn next_pause_in_writes(&self, since: i64) -> i64 {
         let check = self.hearing.check;
         let is_write = |&&index: &&u32| {
@@ -143,8 +143,7 @@ impl Rest<'_, '_> {
         };
         let writes = self.object.1.iter().filter(is_write);
         let times: BTreeSet<(i64, i64)> = writes.filter_map(|&index| check.history.time_ns(index as usize)).collect();
-        times
-            .into_iter()
-            .fold(since, |pause, (call, ret)| if call < pause { pause.max(ret.saturating_add(1)) } else { pause })
+        let after = |ret: i64| ret.saturating_add(check.history.skew()).saturating_add(1);
+        times.into_iter().fold(since, |pause, (call, ret)| if call < pause { pause.max(after(ret)) } else { pause })
     }
 }

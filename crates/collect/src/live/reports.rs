@@ -102,7 +102,7 @@ impl Reporter for Reports {
     }
 
     fn clock_uncertainty(&self) -> i64 {
-        let OperationOrder::Times(Clocks::Within(bounds)) = &self.0.order else { return 0 };
+        let OperationOrder::Times(Clocks::Within(bounds)) = &self.options.order else { return 0 };
         bounds.processes.iter().map(|(_, most)| *most).fold(bounds.difference, i64::max)
     }
 

@@ -1,0 +1,92 @@
+//! Gaps that only the spans around the operations show: an instance that was killed, and clocks that calls bound.
+
+use crate::kit::Desk;
+use crate::kit::otlp::{attributes, otlp_line};
+use serde_json::{Value, json};
+
+const MILLISECOND: u64 = 1_000_000;
+
+fn span(id: u64, kind: u8, start: u64, end: u64) -> Value {
+    let time = |milliseconds: u64| (1_790_000_000_000_000_017 + milliseconds * MILLISECOND).to_string();
+    json!({"traceId": format!("{:032x}", id % 100), "spanId": format!("{id:016x}"), "name": "call", "kind": kind,
+        "startTimeUnixNano": time(start), "endTimeUnixNano": time(end)})
+}
+
+fn line(instance: &str, host: &str, span: Value) -> String {
+    let resource =
+        [("service.name", json!("app")), ("service.instance.id", json!(instance)), ("host.name", json!(host))];
+    otlp_line(&resource, &[span])
+}
+
+/// An operation of 10 ms on one key.
+fn operation(id: u64, instance: &str, host: &str, start: u64, function: &str, value: &str) -> String {
+    let role = if function == "put" { "causet.op.input" } else { "causet.op.output" };
+    let mut span = span(id, 3, start, start + 10);
+    span["attributes"] =
+        attributes(&[("causet.op.f", json!(function)), ("causet.op.key", json!("k")), (role, json!(value))]);
+    line(instance, host, span)
+}
+
+/// `doomed` writes, and is last seen at `last_seen`. Then `steady` reads `value`, and goes on for 20 s.
+fn run_with_read(value: &str, last_seen: u64) -> Desk {
+    let spans = [
+        operation(1, "steady", "a", 0, "get", "first"),
+        operation(2, "doomed", "a", 1_000, "put", "second"),
+        operation(3, "steady", "a", 3_000, "get", value),
+        operation(4, "steady", "a", 23_000, "get", value),
+        line("doomed", "a", span(5, 1, last_seen, last_seen + 1)),
+    ];
+    Desk::with(&[("spans.jsonl", &spans.concat())])
+}
+
+#[test]
+fn a_killed_instance_may_have_written_what_nobody_recorded() {
+    let desk = run_with_read("third", 2_000);
+    desk.run("check spans.jsonl --model kv").exits(3).says_all(&["app/doomed fell silent"]);
+    desk.run("check spans.jsonl --model kv --lenient").exits(1);
+}
+
+#[test]
+fn silence_excuses_no_value_that_was_read_before_it() {
+    run_with_read("third", 5_000).run("check spans.jsonl --model kv").exits(1);
+}
+
+#[test]
+fn a_short_silence_excuses_nothing() {
+    run_with_read("third", 14_000).run("check spans.jsonl --model kv").exits(1);
+}
+
+#[test]
+fn silence_excuses_no_stale_read() {
+    run_with_read("first", 2_000).run("check spans.jsonl --model kv").exits(1).says_all(&["stale read"]);
+}
+
+/// Bob's read begins 2 ms after Ann's write has ended, and misses it. Each call leaves its clock 8 ms of room.
+fn narrowly_stale_read(bobs_host: &str) -> Desk {
+    let served = |id: u64, start: u64| {
+        let mut span = span(100 + id, 2, start + 4, start + 6);
+        span["parentSpanId"] = json!(format!("{id:016x}"));
+        line("store", "store", span)
+    };
+    let calls = [
+        (1, "ann", "a", 0, "put", "old"),
+        (2, "ann", "a", 100, "put", "new"),
+        (3, "bob", bobs_host, 112, "get", "old"),
+    ];
+    let spans = calls.map(|(id, instance, host, start, function, value)| {
+        operation(id, instance, host, start, function, value) + &served(id, start)
+    });
+    Desk::with(&[("spans.jsonl", &spans.concat())])
+}
+
+#[test]
+fn a_violation_within_the_offsets_that_calls_allow_is_unknown() {
+    let desk = narrowly_stale_read("b");
+    desk.run("check spans.jsonl --model kv").exits(3).says_all(&["--clock-uncertainty 0"]);
+    desk.run("check spans.jsonl --model kv --clock-uncertainty 0").exits(1);
+}
+
+#[test]
+fn processes_of_one_host_share_its_clock() {
+    narrowly_stale_read("a").run("check spans.jsonl --model kv").exits(1);
+}
