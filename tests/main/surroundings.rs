@@ -1,7 +1,6 @@
 //! Gaps that only the spans around the operations show: an instance that was killed, and clocks that calls bound.
 
-use crate::kit::Desk;
-use crate::kit::otlp::{attributes, otlp_line};
+use crate::kit::{Desk, attributes, otlp_line};
 use serde_json::{Value, json};
 
 const MILLISECOND: u64 = 1_000_000;
