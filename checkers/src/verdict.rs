@@ -208,6 +208,12 @@ impl fmt::Display for Cause {
 }
 
 impl Verdict {
+    /// The limit at which the search stopped, if that is why the verdict is unknown.
+    pub(crate) fn limit(&self) -> Option<&Cause> {
+        let Self::Unknown(cause) = self else { return None };
+        (!matches!(cause.kind, CauseKind::MissingData | CauseKind::Unsupported)).then_some(cause)
+    }
+
     /// Combines the verdicts of two parts: violated if either is, else unknown if either is, else it holds.
     /// Counterexamples are concatenated; of two causes, the first is kept.
     ///

@@ -265,7 +265,10 @@ impl<'h> Reading<'h> {
     /// The version that has this value as its last element, although no transaction appended it.
     fn element(&mut self, key: u32, value: u32) -> u32 {
         self.find(key, value).unwrap_or_else(|| {
-            self.assume_initial(key, value);
+            // In a running system, a list begins with old elements. `read_lists` doubts a read that lacks some.
+            if !self.made.history.begins_late() {
+                self.assume_initial(key, value);
+            }
             let fresh = self.made.versions.len() as u32;
             self.ids.of(&self.made.versions, key, value, fresh);
             self.made.versions.push(Version::of(key, NONE, value));
@@ -405,6 +408,22 @@ fn read_lists(reading: &mut Reading<'_>) {
             read_trunk(reading, read, &mut is_placed);
         }
         reading.made.trunks.close();
+    }
+    let last_old = Vec::from_iter((0..longest.len() as u32).map(|key| {
+        let is_old = |version: &u32| reading.made.version(*version).writer == NONE;
+        let trunk = reading.made.trunks.get(key);
+        trunk
+            .iter()
+            .rposition(is_old)
+            .map(|at| (at, trunk[..at].iter().all(is_old), reading.made.version(trunk[at]).value))
+    }));
+    for read in &lists {
+        // No dependency says whether a reader may lag behind the start, or an append may precede it.
+        if let Some((at, is_prefix, value)) = last_old[read.key as usize]
+            && (read.items.len() <= at || !is_prefix)
+        {
+            reading.assume_initial(read.key, value);
+        }
     }
     reading.made.shown = longest.iter().map(|read| read.map_or(NONE, |read| read.reader)).collect();
     let made = &reading.made;

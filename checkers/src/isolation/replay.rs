@@ -70,7 +70,11 @@ fn respects(transactions: &Transactions<'_>, events: &[Event], scope: LevelScope
 fn executes(transactions: &Transactions<'_>, events: &[Event]) -> bool {
     let steps = transactions.history.steps();
     // By key: all values that were written, and the transaction that is about to write more.
-    let mut state: Vec<Vec<u32>> = vec![Vec::new(); steps.keys.len()];
+    let old_elements = |key: u32| {
+        let trunk = transactions.trunks.get(key).iter().map(|&version| transactions.version(version));
+        trunk.take_while(|version| version.writer == NONE).map(|version| version.value).collect()
+    };
+    let mut state: Vec<Vec<u32>> = (0..steps.keys.len() as u32).map(old_elements).collect();
     let mut pending: Vec<(u32, Vec<u32>)> = vec![(NONE, Vec::new()); steps.keys.len()];
     for event in events {
         let (Event::Start(transaction) | Event::Commit(transaction)) = *event;

@@ -78,7 +78,7 @@ fn build(options: &Options<'_>) -> Result<Box<dyn AnyModel>, BadOption> {
 
 /// The usual setups, the same balance for every account or all money in the first one; or the balances of the first read,
 /// minus earlier transfers and any concurrent ones.
-fn guess(_: &dyn AnyModel, history: &History, indices: &[u32]) -> Vec<Value> {
+fn guess(model: &dyn AnyModel, history: &History, indices: &[u32]) -> Vec<Value> {
     let reads = answered(history, indices, "read");
     let Some((read, listed)) = reads.first().and_then(|read| Some((read, accounts(&read.output)?))) else {
         return Vec::new();
@@ -104,7 +104,9 @@ fn guess(_: &dyn AnyModel, history: &History, indices: &[u32]) -> Vec<Value> {
     let balance =
         |(account, balance): (String, i128)| Some((Value::str(&account), Value::Int(i64::try_from(balance).ok()?)));
     let as_value = |balances: Balances| balances.into_iter().map(balance).collect::<Option<Vec<_>>>().map(Value::map);
-    equal.into_iter().chain(first).chain(undone).filter_map(as_value).collect()
+    let may_overdraw = model.as_any().downcast_ref::<Bank>().is_none_or(|bank| bank.negative);
+    let is_legal = |balances: &Balances| may_overdraw || balances.values().all(|balance| *balance >= 0);
+    equal.into_iter().chain(first).chain(undone).filter(is_legal).filter_map(as_value).collect()
 }
 
 /// The accounts and the amount of a transfer.

@@ -69,7 +69,9 @@ impl Model for Consensus {
 
     fn after(&self, op: &Op) -> Option<Vec<Value>> {
         let (Op::Propose(_, decided) | Op::Learn(decided)) = op;
-        decided.clone().map(|decided| vec![decided])
+        // A proposal leaves a decision.
+        let is_possible = |decided: &Value| !decided.is_nil() || matches!(op, Op::Learn(_));
+        decided.clone().map(|decided| Vec::from_iter(Some(decided).filter(is_possible)))
     }
 
     fn is_pure(&self, op: &Op) -> bool {

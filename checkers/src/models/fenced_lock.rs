@@ -96,8 +96,9 @@ impl Model for FencedLock {
 
     fn after(&self, op: &Op) -> Option<Vec<Self::State>> {
         match *op {
-            Op::Acquire(token) => token.map(|token| vec![(Held::Under(token), token)]),
-            Op::Release(ANY_TOKEN) => None,
+            Op::Acquire(Some(token)) => Some(vec![(Held::Under(token), token)]),
+            Op::Acquire(None) => Some(vec![(Held::Unseen, i64::MIN)]),
+            Op::Release(ANY_TOKEN) => Some(vec![(Held::Free, i64::MIN)]),
             Op::Release(token) => Some(vec![(Held::Free, token)]),
         }
     }

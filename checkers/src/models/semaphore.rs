@@ -52,6 +52,9 @@ pub(super) static ENTRY: ModelEntry = ModelEntry {
     },
 };
 
+/// With more permits, the states after an unknown one are not worth trying.
+pub(super) const MOST_PERMITS: i64 = 64;
+
 impl Model for Semaphore {
     /// How many permits are free.
     type State = i64;
@@ -86,13 +89,11 @@ impl Model for Semaphore {
     }
 
     fn after(&self, op: &Op) -> Option<Vec<i64>> {
-        /// More are not worth trying.
-        const MOST: i64 = 64;
         let free = match op {
             Op::Acquire(count) => 0..=self.permits - count,
             Op::Release(count) => *count..=self.permits,
         };
-        (self.permits <= MOST).then(|| free.collect())
+        (self.permits <= MOST_PERMITS).then(|| free.collect())
     }
 
     fn is_pure(&self, op: &Op) -> bool {

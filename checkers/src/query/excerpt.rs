@@ -1,9 +1,13 @@
 //! A period of a recording as a history of its own, whose objects start in an unknown state.
 
+use super::excuses::{Admitted, weigh};
 use super::{Prepared, Query};
-use crate::history::{Complete, Completion, History, HistoryBuilder, OPEN, Period, Placement, Recording, Status};
-use crate::properties::{Object, PropertyEntry, TimeUse};
-use crate::verdict::{CauseKind, Counterexample, Verdict};
+use crate::history::{
+    Complete, Completion, History, HistoryBuilder, OPEN, Period, Placement, Recording, Status, Value,
+};
+use crate::properties::{Object, PropertyEntry, TimeUse, linearizability};
+use crate::verdict::{Counterexample, Verdict};
+use std::collections::BTreeMap;
 
 impl Prepared<'_> {
     /// The verdict on the results of an object within a period. Counterexamples refer to the whole history.
@@ -21,13 +25,31 @@ impl Prepared<'_> {
             ..whole.of_keys([key])
         };
         let history = excerpt(self.history, indices, period)?.recorded(recording);
+        if self.inserts_again(indices, &history) {
+            return None;
+        }
         let query = Query { model: Some(self.entry.id), options: &self.options, ..self.query.clone() };
 
-        let mut verdict = self.again(&history, &query).ok()?.settle(property).verdict;
+        let part = self.again(&history, &query).ok()?;
+        let mut verdict = weigh(&part, property, part.settle(property), Admitted::OldStates, |outcome| outcome).verdict;
         if let Verdict::Violated(found) = &mut verdict {
             found.iter_mut().for_each(|example| renumber(example, &history, indices));
         }
         Some(verdict)
+    }
+
+    /// Whether an excerpt inserts an element that was also inserted before it. Older elements are taken to be different.
+    fn inserts_again(&self, indices: &[u32], excerpt: &History) -> bool {
+        let insertions = |history: &History, indices: &mut dyn Iterator<Item = u32>| {
+            let mut counts: BTreeMap<Value, usize> = BTreeMap::new();
+            let moved = indices.filter_map(|index| self.model.moved(history, index));
+            moved.filter(|(_, is_inserted)| *is_inserted).for_each(|(it, _)| *counts.entry(it).or_default() += 1);
+            counts
+        };
+        let all = insertions(self.history, &mut indices.iter().copied());
+        insertions(excerpt, &mut (0..excerpt.len() as u32))
+            .iter()
+            .any(|(element, count)| all.get(element) > Some(count))
     }
 
     /// An operation across the start of an excerpt counts as pending, so it explains its value long after it has returned. An
@@ -39,11 +61,10 @@ impl Prepared<'_> {
         verdict: Verdict,
     ) -> Verdict {
         let crossing = &self.history.recording().crossing;
-        // A custom model may know operations by their indices.
-        if crossing.is_empty()
-            || property.time == TimeUse::None
-            || self.custom.is_some()
-            || !matches!(verdict, Verdict::Holds(_))
+        // The other levels of a counter need a number for its start.
+        let has_old_states = self.has_single_values() || self.entry.insertion().is_some();
+        let can_resume = self.can_resume() && (property.id == linearizability::ENTRY.id || has_old_states);
+        if crossing.is_empty() || property.time == TimeUse::None || !can_resume || !matches!(verdict, Verdict::Holds(_))
         {
             return verdict;
         }
@@ -51,13 +72,8 @@ impl Prepared<'_> {
         let changes = object.1.iter().filter(|&&index| self.model.only_reads(self.history, index) == Ok(false));
         let last = changes.filter_map(|&index| crossing.get(&self.history.position(index as usize)?)).max();
         let since = last.map(|last| last.saturating_add(self.history.skew()).saturating_add(1));
-        match since.and_then(|_| self.within(object, Period { since, until: None }, property)) {
-            Some(Verdict::Unknown(cause)) if matches!(cause.kind, CauseKind::MissingData | CauseKind::Unsupported) => {
-                verdict
-            }
-            Some(Verdict::Holds(_)) | None => verdict,
-            Some(other) => other,
-        }
+        let later = since.and_then(|_| self.within(object, Period { since, until: None }, property));
+        later.filter(|later| matches!(later, Verdict::Violated(_)) || later.limit().is_some()).unwrap_or(verdict)
     }
 }
 

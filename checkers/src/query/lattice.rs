@@ -5,6 +5,7 @@
 //! not. Those levels get a short search before a long one of the level itself begins.
 
 use super::Prepared;
+use super::excuses::{Admitted, weigh};
 use crate::budget::Budget;
 use crate::isolation::{Anomaly, has_predicates};
 use crate::properties::{self, Decide, PropertyEntry, Subject, TimeUse, sessions};
@@ -70,8 +71,9 @@ impl Prepared<'_> {
     /// "Violated", if a weaker level is. The weakest ones are the cheapest.
     fn by_weaker(&self, property: &'static PropertyEntry) -> Option<Outcome> {
         let weaker = self.relatives(property).rev().filter(|level| self.implies(property.id, level.id));
-        let found =
-            weaker.map(|level| self.trial(level)).find(|found| matches!(found.verdict, Verdict::Violated(_)))?;
+        let found = weaker
+            .map(|level| weigh(self, level, self.trial(level), Admitted::OldStates, |outcome| outcome))
+            .find(|found| matches!(found.verdict, Verdict::Violated(_)))?;
         Some(inherited(property, found))
     }
 

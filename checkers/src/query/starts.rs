@@ -16,7 +16,7 @@ use crate::models::store::Store;
 use crate::models::{AnyModel, FromUnknown, KeyModels, OlderElements, Options};
 use crate::properties::linearizability::{self, TIED_KEYS};
 use crate::properties::{Object, Subject, invariants};
-use crate::verdict::{Because, Cause, CauseKind, Counterexample, Verdict};
+use crate::verdict::{Because, Cause, CauseKind, Counterexample, Verdict, Witness};
 use std::collections::{BTreeMap, BTreeSet};
 use std::sync::{Arc, Mutex, MutexGuard, OnceLock, PoisonError};
 
@@ -27,7 +27,8 @@ const NO_UNKNOWN: &str =
 
 #[derive(Default)]
 pub(super) struct Starts {
-    /// By key: the model from which the verdict on linearizability is reached, unless it is that of the first guess.
+    /// By key: the model from which the verdict on linearizability is reached, unless it is that of the first guess. For a
+    /// history file, [`super::initial`] sets it.
     revised: Mutex<BTreeMap<Value, Arc<dyn AnyModel>>>,
     younger: OnceLock<Younger>,
 }
@@ -66,9 +67,14 @@ impl Prepared<'_> {
     pub(super) fn starts_unknown(&self) -> bool {
         let can_start = match self.custom {
             Some(_) => self.model.has_unknown() || self.history.recording().is_excerpt,
-            None => self.entry.can_start_unknown() && !self.model.as_any().is::<Store>(),
+            None => self.can_resume(),
         };
         self.history.begins_late() && self.is_start_open() && can_start
+    }
+
+    /// Whether a check can begin in the middle of the history. A custom model may know operations by their indices.
+    pub(super) fn can_resume(&self) -> bool {
+        self.custom.is_none() && self.entry.can_start_unknown() && !self.model.as_any().is::<Store>()
     }
 
     /// The model of an object in an unknown state.
@@ -77,16 +83,19 @@ impl Prepared<'_> {
             return FromUnknown::of(&*custom.build);
         }
 
-        let mut older = self.younger().older.get(key).map(|older| older.elements.clone()).unwrap_or_default();
+        let mut older = self.younger().older.get(key).cloned().unwrap_or_default();
         // An insertion that was running when the excerpt began may have come before older ones.
         let pending = indices.iter().filter(|&&index| self.history.began_before_excerpt(index));
-        older.extend(pending.filter_map(|&index| self.model.moved(self.history, index)).map(|(element, _)| element));
+        older
+            .elements
+            .extend(pending.filter_map(|&index| self.model.moved(self.history, index)).map(|(element, _)| element));
         self.entry.starting_unknown(Options(&self.options), older).expect("these options were accepted")
     }
 
     /// The model in which some keys have their own.
     pub(super) fn with_models(&self, mut own: BTreeMap<Value, Arc<dyn AnyModel>>) -> Arc<dyn AnyModel> {
-        // These objects need not be the keys of their operations, and a custom model has only one other start.
+        // `KeyModels` finds a model by the key of an operation, which may not be that of a single object or of a custom partition.
+        // All objects of a custom model then start unknown.
         if self.objects.len() == 1 || self.custom.is_some() || own.is_empty() {
             return own.pop_first().map_or_else(|| self.model.clone(), |(_, model)| model);
         }
@@ -168,9 +177,15 @@ impl Prepared<'_> {
         match younger.object(object) {
             // Older elements that nobody saw change nothing.
             None if is_queue => return guessed,
-            None if stands(&guessed) => return guessed,
+            // The states that an argument names must not be those of a guess.
+            None if !names_states(&guessed) && stands(&guessed) => return guessed,
             None => {}
             Some(rest) => {
+                if self.empties_older_first(&rest, |history, rest| decide(history, first_guess, rest)) {
+                    revise(unknown);
+                    return Verdict::Holds(Witness { engine: "queue-patterns", ..Witness::default() });
+                }
+
                 let without = decide(younger.history.as_ref().unwrap_or(self.history), first_guess, &rest);
                 if let Verdict::Violated(found) = &without
                     && (is_queue || stands(&without))
@@ -185,9 +200,10 @@ impl Prepared<'_> {
             }
         }
 
-        for guess in self.other_guesses(object).filter(|_| !unknown.is_exact) {
+        // Long lists and counters need their fast methods.
+        for guess in self.other_guesses(object).filter(|_| !unknown.is_exact || self.entry.family == "list") {
             let verdict = decide(self.history, &*guess, object);
-            if matches!(verdict, Verdict::Holds(_)) || stands(&verdict) {
+            if matches!(verdict, Verdict::Holds(_)) || !names_states(&verdict) && stands(&verdict) {
                 revise(guess);
                 return verdict;
             }
@@ -196,8 +212,33 @@ impl Prepared<'_> {
         revise(unknown.clone());
         match decide(self.history, &*unknown, object) {
             Verdict::Holds(_) if !unknown.is_exact => earlier_operations(),
+            Verdict::Unknown(_) if stands(&guessed) => guessed,
             verdict => verdict,
         }
+    }
+
+    /// Whether a queue is linearizable with each removal of an older element at its call. The removals that must wait for those
+    /// are then called no earlier. That leaves the `rest` to the fast methods, where a search would try each order of a backlog.
+    fn empties_older_first(&self, rest: &Object, decide: impl Fn(&History, &Object) -> Verdict) -> bool {
+        let (key, older) = (&rest.0, &self.younger().older[&rest.0]);
+        if self.entry.family != "fifo-queue" || !older.are_removed_once() {
+            return false;
+        }
+        let last_older =
+            older.omitted.iter().map(|&index| self.history.operation(index).call).max().unwrap_or(i64::MIN);
+
+        let times = rest.1.iter().map(|&index| {
+            let operation = self.history.operation(index);
+            let waits = match self.model.moved(self.history, index) {
+                Some((_, is_inserted)) => !is_inserted && self.entry.id == "fifo-queue",
+                None => true,
+            };
+            (if waits { operation.call.max(last_older) } else { operation.call }, operation.ret)
+        });
+        let times = Vec::from_iter(times);
+        let part = self.history.only(rest.1.iter().copied()).with_times(&times);
+        times.iter().all(|(call, ret)| call <= ret)
+            && matches!(decide(&part, &(key.clone(), Vec::from_iter(0..times.len() as u32))), Verdict::Holds(_))
     }
 
     /// The starts that the first results suggest, for a model with an option that sets it.
@@ -226,6 +267,10 @@ impl Prepared<'_> {
                 .insert(position, Because { kind: "assumption", from, to: None, text: NO_UNKNOWN.to_owned() });
         }
     }
+}
+
+fn names_states(verdict: &Verdict) -> bool {
+    matches!(verdict, Verdict::Violated(found) if !found[0].states.is_empty())
 }
 
 fn earlier_operations() -> Verdict {

@@ -19,5 +19,7 @@ pub struct SilentInstance {
     pub name: String,
     /// The end of its last span.
     pub since: i64,
+    /// By then, it would have exported another batch.
+    pub until: i64,
     pub operations: Vec<u32>,
 }

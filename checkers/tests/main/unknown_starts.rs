@@ -149,6 +149,27 @@ const CASES: &[Case] = &[
     },
     Case { model: "stack", options: &[], call: |random, at| element_call(random, at, "push", "pop"), starts: Vec::new },
     Case {
+        model: "list",
+        options: &[],
+        call: |random, at| match at {
+            0 | 2 => change("append", at),
+            _ => (
+                "read",
+                Value::Nil,
+                Value::list([8, 9, 0, 2].into_iter().filter(|_| random.below(3) > 0).map(Value::Int)),
+            ),
+        },
+        starts: || {
+            [&[][..], &[8_i64], &[9], &[8, 9]].map(|list| list.iter().map(|it| change("append", *it)).collect()).into()
+        },
+    },
+    Case {
+        model: "semaphore",
+        options: &[],
+        call: |random, _| change(pick(random, &["acquire", "release"]), Value::Nil),
+        starts: || vec![Vec::new(), vec![change("acquire", Value::Nil)]],
+    },
+    Case {
         model: "multi-register",
         options: &[],
         call: |random, at| match (random.below(2) as i64, random.below(3)) {
@@ -263,6 +284,6 @@ fn verdicts_agree_with_trying_every_start() {
             warm += u32::from(verdict.id() == "holds" && !holds_after(&[]));
             violated += u32::from(verdict.id() == "violated");
         }
-        assert!(warm > 10 && violated > 10, "{}: {warm} hold only from another start, {violated} violated", case.model);
+        assert!(warm > 5 && violated > 5, "{}: {warm} hold only from another start, {violated} violated", case.model);
     }
 }

@@ -3,7 +3,7 @@
 //! | models | what the results reveal |
 //! |---|---|
 //! | registers and keys | [`key`]: the value, or what it is not |
-//! | transactions | [`rows`]: the value of each row, and how each list ends |
+//! | transactions, `list` | [`rows`]: the value of each row, and how each list ends |
 //! | queues and stacks | [`older`]: whether older elements are left |
 //! | `set`, `versioned-kv`, `lease` | their own state has room for it: [`Model::unknown`](super::Model::unknown) |
 //! | all others | nothing, until a result determines the state: [`Model::after`](super::Model::after) |
@@ -16,9 +16,10 @@ pub(crate) use older::OlderElements;
 
 use super::map::ConcurrentMap;
 use super::results::with_results;
+use super::semaphore::MOST_PERMITS;
 use super::{
-    Access, AnyModel, BadOption, Call, FifoQueue, ListAppend, ModelEntry, MultiRegister, Options, PriorityQueue, Stack,
-    Transitions, UnorderedQueue, Unsupported, erase,
+    Access, AnyModel, BadOption, Call, FifoQueue, List, ListAppend, ModelEntry, MultiRegister, Options, PriorityQueue,
+    Stack, Transitions, UnorderedQueue, Unsupported, erase,
 };
 use crate::budget::Stop;
 use crate::history::{History, Value};
@@ -27,7 +28,6 @@ use key::UnknownKey;
 use older::{Discipline, WithOlder};
 use rows::UnknownRows;
 use std::any::Any;
-use std::collections::BTreeSet;
 
 /// A model whose initial state stands for all states. What it refuses is impossible from every start.
 pub(crate) struct FromUnknown {
@@ -68,7 +68,7 @@ impl ModelEntry {
     pub(crate) fn starting_unknown(
         &self,
         options: Options<'_>,
-        older: BTreeSet<Value>,
+        older: OlderElements,
     ) -> Result<FromUnknown, BadOption> {
         let searched = match self.id {
             _ if self.holds_one_value() => {
@@ -78,6 +78,7 @@ impl ModelEntry {
             }
             "multi-register" => erase(UnknownRows::Registers(MultiRegister::default())),
             "list-append" => erase(UnknownRows::Lists(ListAppend)),
+            "list" => erase(UnknownRows::List(List::default())),
             "fifo-queue" => erase(WithOlder { model: FifoQueue, discipline: Discipline::OldestFirst, older }),
             "stack" => erase(WithOlder { model: Stack, discipline: Discipline::NewestFirst, older }),
             "unordered-queue" => erase(WithOlder { model: UnorderedQueue, discipline: Discipline::Any, older }),
@@ -87,7 +88,8 @@ impl ModelEntry {
 
         let is_exact = match self.id {
             // Each of their operations determines the state, so `after` forgets nothing.
-            "mutex" | "owner-mutex" | "reentrant-mutex" => true,
+            "mutex" | "owner-mutex" | "reentrant-mutex" | "fenced-lock" | "consensus" => true,
+            "semaphore" => options.int("permits", 1)? <= MOST_PERMITS,
             // The priorities of older elements are not compared.
             "priority-queue" => false,
             _ => searched.has_unknown(),

@@ -5,13 +5,14 @@
 
 use crate::history::{History, Operation, Status, Value};
 use crate::models::{AnyModel, Call, Model, ModelEntry, Set, Unsupported};
-use crate::order::Sort;
 use std::collections::{BTreeMap, BTreeSet};
 
 /// The older elements of one collection, as far as its results show them.
-#[derive(Default)]
+#[derive(Clone, Default)]
 pub(crate) struct OlderElements {
     pub(crate) elements: BTreeSet<Value>,
+    /// Those that were found more than once.
+    repeated: BTreeSet<Value>,
     /// The operations that are only about one of them, in ascending order.
     pub(crate) omitted: Vec<u32>,
     /// The operations that return a list with some of them, each with the rest of that list.
@@ -33,6 +34,11 @@ impl ModelEntry {
 }
 
 impl OlderElements {
+    /// Whether each of them was found by one removal of its own.
+    pub(crate) fn are_removed_once(&self) -> bool {
+        self.repeated.is_empty() && self.rests.is_empty()
+    }
+
     /// `indices` include the failed operations, whose elements are not old. `insertion` is [`ModelEntry::insertion`].
     pub(crate) fn of(history: &History, indices: &[u32], model: &dyn AnyModel, insertion: &str) -> Self {
         let is_set = model.as_any().is::<Set>();
@@ -51,20 +57,17 @@ impl OlderElements {
             first_insertions.entry(element).and_modify(|first| *first = call.min(*first)).or_insert(call);
         }
 
-        let mut returned =
-            Vec::from_iter(indices.iter().copied().filter(|&it| history.operation(it).status == Status::Ok));
-        returned.order_by_number(|&index| history.operation(index).ret);
-
         let mut older = Self::default();
-        for &index in &returned {
+        for &index in indices {
             let operation = history.operation(index);
-            let is_old = |element: &Value| first_insertions.get(element).is_none_or(|call| *call > operation.ret);
-            match removed(index) {
-                // A second removal stays, and shows the duplicate.
-                Some(element) => {
-                    older.omitted.extend((is_old(&element) && older.elements.insert(element)).then_some(index))
+            let is_old = |element: &&Value| first_insertions.get(*element).is_none_or(|call| *call > operation.ret);
+            let removed = removed(index);
+            let found = removed.iter().chain(found(history, index)).filter(|_| operation.status == Status::Ok);
+            for element in found.filter(is_old) {
+                older.omitted.extend(removed.is_some().then_some(index));
+                if !older.elements.insert(element.clone()) {
+                    older.repeated.insert(element.clone());
                 }
-                None => older.elements.extend(found(history, index).iter().filter(|it| is_old(it)).cloned()),
             }
         }
 
@@ -109,12 +112,14 @@ pub(super) enum Discipline {
 pub(super) struct WithOlder<M> {
     pub(super) model: M,
     pub(super) discipline: Discipline,
-    pub(super) older: BTreeSet<Value>,
+    pub(super) older: OlderElements,
 }
 
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub(super) struct Elements<S> {
     may_have_older: bool,
+    /// Those of [`OlderElements::repeated`] that were removed. Remembering the others would only take memory.
+    gone: BTreeSet<Value>,
     recorded: S,
 }
 
@@ -122,6 +127,8 @@ pub(super) struct Elements<S> {
 pub(super) struct Op<O> {
     op: O,
     role: Role,
+    /// What it removes of [`OlderElements::repeated`].
+    repeated: Vec<Value>,
 }
 
 /// What an operation has to do with older elements.
@@ -144,10 +151,10 @@ impl<M: Model> Model for WithOlder<M> {
     fn parse(&self, call: &Call<'_>) -> Result<Self::Op, Unsupported> {
         let drained = call.output.and_then(Value::as_list).filter(|_| call.function == "drain").unwrap_or_default();
         let skipped = match self.discipline {
-            Discipline::OldestFirst => drained.iter().take_while(|it| self.older.contains(it)).count(),
+            Discipline::OldestFirst => drained.iter().take_while(|it| self.older.elements.contains(it)).count(),
             _ => drained.len(),
         };
-        let is_recorded = |(at, element): &(usize, &Value)| *at >= skipped || !self.older.contains(element);
+        let is_recorded = |(at, element): &(usize, &Value)| *at >= skipped || !self.older.elements.contains(element);
         let rest = Vec::from_iter(drained.iter().enumerate().filter(is_recorded).map(|(_, element)| element.clone()));
         let finds_older = rest.len() < drained.len();
 
@@ -155,22 +162,29 @@ impl<M: Model> Model for WithOlder<M> {
         let op = self.model.parse(&Call { output: if finds_older { Some(&rest) } else { call.output }, ..*call })?;
         let role = match self.model.moved(&op) {
             Some((_, true)) => Role::Inserts,
-            Some((element, false)) if self.older.contains(&element) => Role::RemovesOlder,
+            Some((element, false)) if self.older.elements.contains(&element) => Role::RemovesOlder,
             None if call.output.is_some() => Role::Empties { finds_older },
             Some(_) | None => Role::Removes,
         };
-        Ok(Op { op, role })
+        let removed = self.model.moved(&op).filter(|_| role == Role::RemovesOlder).map(|(element, _)| element);
+        let repeated = drained.iter().cloned().chain(removed).filter(|it| self.older.repeated.contains(it)).collect();
+        Ok(Op { op, role, repeated })
     }
 
     fn initial(&self) -> Self::State {
-        Elements { may_have_older: false, recorded: self.model.initial() }
+        Elements { may_have_older: false, gone: BTreeSet::new(), recorded: self.model.initial() }
     }
 
     fn unknown(&self) -> Option<Self::State> {
         Some(Elements { may_have_older: true, ..self.initial() })
     }
 
-    fn step(&self, state: &Self::State, Op { op, role }: &Self::Op, next: &mut Vec<Self::State>) {
+    fn step(&self, state: &Self::State, Op { op, role, repeated }: &Self::Op, next: &mut Vec<Self::State>) {
+        let mut gone = state.gone.clone();
+        if !repeated.iter().all(|element| gone.insert(element.clone())) {
+            return;
+        }
+
         let may_have_older = match role {
             Role::Empties { finds_older: true } if !state.may_have_older => return,
             Role::Empties { .. } => false,
@@ -179,11 +193,15 @@ impl<M: Model> Model for WithOlder<M> {
         };
         let mut recorded = Vec::new();
         self.model.step(&state.recorded, op, &mut recorded);
-        next.extend(recorded.into_iter().map(|recorded| Elements { may_have_older, recorded }));
+        next.extend(recorded.into_iter().map(|recorded| Elements {
+            may_have_older,
+            gone: if may_have_older { gone.clone() } else { BTreeSet::new() },
+            recorded,
+        }));
 
         let is_in_reach = self.discipline != Discipline::NewestFirst || state.recorded == self.model.initial();
         if *role == Role::RemovesOlder && state.may_have_older && is_in_reach {
-            next.push(state.clone());
+            next.push(Elements { gone, ..state.clone() });
         }
     }
 

@@ -1,13 +1,16 @@
 //! The rows of transactions, each of which is unknown until it is read or overwritten.
 
 use crate::history::Value;
+use crate::models::list::Op as ListOp;
 use crate::models::values::TxnStep;
-use crate::models::{Call, ListAppend, Model, MultiRegister, Unsupported};
+use crate::models::{Call, List, ListAppend, Model, MultiRegister, Unsupported};
 use std::collections::BTreeMap;
 
 pub(super) enum UnknownRows {
     Registers(MultiRegister),
     Lists(ListAppend),
+    /// One list, outside of transactions.
+    List(List),
 }
 
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
@@ -21,9 +24,9 @@ impl UnknownRows {
     fn changed(&self, row: Option<&Row>, value: &Value) -> Row {
         match (self, row) {
             (Self::Registers(_), _) => Row::Is(value.clone()),
-            (Self::Lists(_), None) => Row::EndsWith(vec![value.clone()]),
-            (Self::Lists(_), Some(Row::EndsWith(end))) => Row::EndsWith([end, std::slice::from_ref(value)].concat()),
-            (Self::Lists(_), Some(Row::Is(list))) => {
+            (_, None) => Row::EndsWith(vec![value.clone()]),
+            (_, Some(Row::EndsWith(end))) => Row::EndsWith([end, std::slice::from_ref(value)].concat()),
+            (_, Some(Row::Is(list))) => {
                 Row::Is(Value::list(list.as_list().unwrap_or_default().iter().chain([value]).cloned()))
             }
         }
@@ -39,6 +42,12 @@ impl Model for UnknownRows {
         match self {
             Self::Registers(model) => model.parse(call),
             Self::Lists(model) => model.parse(call),
+            Self::List(model) => Ok(vec![match model.parse(call)? {
+                ListOp::Append(element) => TxnStep::Change(Value::Nil, element),
+                ListOp::Read(seen) => {
+                    TxnStep::Read(Value::Nil, seen.map(|it| if it.is_nil() { Value::list([]) } else { it }))
+                }
+            }]),
         }
     }
 
@@ -75,11 +84,20 @@ impl Model for UnknownRows {
         op.iter().all(|step| matches!(step, TxnStep::Read(..)))
     }
 
+    fn noun(&self) -> &'static str {
+        if let Self::List(model) = self { model.noun() } else { "state" }
+    }
+
     fn describe(&self, rows: &Self::State) -> String {
-        let row = |(key, row): (&Value, &Row)| match row {
-            Row::Is(value) => format!("{key}: {value}"),
-            Row::EndsWith(end) => format!("{key}: {}", Value::list(end.clone()).to_string().replacen('[', "[…, ", 1)),
+        let row = |row: &Row| match row {
+            Row::Is(value) => value.to_string(),
+            Row::EndsWith(end) => Value::list(end.clone()).to_string().replacen('[', "[…, ", 1),
         };
-        format!("{{{}}}", Vec::from_iter(rows.iter().map(row)).join(", "))
+        match (self, rows.get(&Value::Nil)) {
+            (Self::List(_), Some(only)) => row(only),
+            _ => {
+                format!("{{{}}}", Vec::from_iter(rows.iter().map(|(key, it)| format!("{key}: {}", row(it)))).join(", "))
+            }
+        }
     }
 }

@@ -7,13 +7,15 @@
 //! | values that can be traced to their writes | all of it, if there is one old value; else all but the old results |
 //! | any other, such as a counter | its changes, from an unknown state |
 
-use super::{Answer, Case, Excuse, Gap};
+use super::{Answer, Case, Excuse, by_verdict};
 use crate::history::{OPEN, Status, Value};
+use crate::isolation;
 use crate::models::{Access, AnyModel};
 use crate::properties::{Decide, Object, TimeUse, invariants, linearizability};
 use crate::query::Prepared;
 use crate::query::starts::EARLIER;
-use crate::verdict::{CauseKind, Verdict};
+use crate::query::transactions::level_of;
+use crate::verdict::Verdict;
 use std::cell::OnceCell;
 use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
@@ -37,46 +39,48 @@ impl Excuse for EarlierOperations {
         let Case { check, property, example, .. } = *case;
         let is_derived = matches!(property.decide, Decide::History(_) | Decide::Between(..) | Decide::Strongest);
         let is_invariant = example.engine == invariants::ENGINE && check.entry.insertion().is_none();
-        if property.id == linearizability::ENTRY.id || is_derived || is_invariant || !check.starts_unknown() {
+        // The isolation engine lets a read end anywhere among the old elements of a list.
+        let allows_old_lists = example.engine == isolation::ENGINE && check.entry.id == "list-append";
+        if property.id == linearizability::ENTRY.id
+            || is_derived
+            || is_invariant
+            || allows_old_lists
+            || !check.starts_unknown()
+        {
             return Answer::DoesNotApply;
         }
 
-        match self.without_old_results.get_or_init(|| without_old_results(case)) {
-            None => Answer::DoesNotApply,
-            Some(Verdict::Unknown(limit)) if !matches!(limit.kind, CauseKind::MissingData | CauseKind::Unsupported) => {
-                Answer::Undecided(limit.clone())
-            }
-            Some(verdict) => {
-                super::among(verdict, example).unwrap_or(Answer::Explains(Gap { from: i64::MIN, until: OPEN }))
-            }
-        }
+        let verdict = self.without_old_results.get_or_init(|| without_old_results(case));
+        verdict.as_ref().map_or(Answer::DoesNotApply, |verdict| by_verdict(verdict, example))
     }
 }
 
 fn without_old_results(case: &Case<'_, '_>) -> Option<Verdict> {
     let Case { check, property, .. } = *case;
     let younger = check.younger();
-    let may_lag = property.time != TimeUse::Order;
+    // Even a regular register may return either of two concurrent writes, long after both.
+    let may_lag = property.time == TimeUse::None || !matches!(property.decide, Decide::Transactions(_));
+    let searches_states = level_of(property).is_some();
     let has_one_start = check.has_single_values() || check.has_transactions();
 
     let (mut objects, mut forgotten) = (Vec::new(), Vec::new());
     let mut models: BTreeMap<Value, Arc<dyn AnyModel>> = BTreeMap::new();
     for object in &check.objects {
         objects.push(younger.object(object).unwrap_or_else(|| object.clone()));
-        if check.entry.insertion().is_some() || check.redis_model(&object.0).is_some() {
+        let is_left_to_engine = check.has_transactions() && !may_lag;
+        if check.entry.insertion().is_some() || check.redis_model(&object.0).is_some() || is_left_to_engine {
             continue;
         }
 
         let old = OldResults::of(check, object);
         if old.kinds_in_one_place > 1 || old.is_opaque || !has_one_start && !old.operations.is_empty() {
-            // In real time, there is one start. Only the levels that search the model's states can begin with an unknown one.
-            if may_lag || matches!(property.decide, Decide::Transactions(_)) && !check.has_transactions() {
-                forgotten.extend(old.operations.into_iter().filter(|_| may_lag));
+            forgotten.extend(old.operations.into_iter().filter(|_| may_lag));
+            if searches_states {
                 models.insert(object.0.clone(), Arc::new(check.unknown_model(object)));
             }
         }
     }
-    if models.is_empty() && younger.older.is_empty() {
+    if models.is_empty() && forgotten.is_empty() && younger.older.is_empty() {
         return None;
     }
 

@@ -1,6 +1,6 @@
 //! An instance that is killed loses its last batch of spans. Nothing shows that but its silence, and a value that nobody wrote.
 
-use super::{Answer, Case, Excuse, SilentInstance, Surroundings, recorded_times};
+use super::{Answer, Case, Excuse, Gap, SilentInstance, Surroundings, recorded_times};
 use crate::history::{Status, Value};
 use crate::models::Access;
 use crate::query::Prepared;
@@ -36,8 +36,8 @@ impl Excuse for KilledWriter<'_> {
     fn sentence(&self, case: &Case<'_, '_>) -> String {
         let name = self.writer(case.check).map_or("", |writer| &writer.name);
         format!(
-            "{name} fell silent while others went on, and a value that nobody wrote was read afterwards; if it was killed, \
-             the span of that write may be lost; `lenient` checks the rest"
+            "{name} fell silent while others went on, and a later result needs a write that is not recorded; if it was \
+             killed, the span of that write may be lost; `lenient` checks the rest"
         )
     }
 
@@ -47,10 +47,27 @@ impl Excuse for KilledWriter<'_> {
         let writer = (!check.history.is_cache_key(&example.partition)).then(|| self.writer(check)).flatten();
         let Some(writer) = writer else { return Answer::DoesNotApply };
 
-        let unwritten = unwritten(check, check.operations_on(&example.partition));
-        let is_lost = |seen: &Placed| unwritten.get(seen).is_some_and(|first_read| *first_read >= writer.since);
-        match case.results().any(|index| accesses(check, index).0.iter().any(is_lost)) {
-            true => Answer::Explains(case.own_gap()),
+        // The results of a counter or a lock do not show which change they saw.
+        if example.failed_at.is_some_and(|failed| check.model.footprint(check.history, failed) == Ok(None)) {
+            let (since, until) = (case.part.since.unwrap_or(i64::MIN), case.end(recorded_times));
+            let is_own = |index: &u32| writer.operations.binary_search(index).is_ok();
+            let is_affected = since <= writer.until && writer.since <= until;
+            return match is_affected && check.operations_on(&example.partition).iter().any(is_own) {
+                true => Answer::Explains(Gap { from: writer.since, until: writer.until }),
+                false => Answer::DoesNotApply,
+            };
+        }
+
+        let mut lost = unwritten(check, check.operations_on(&example.partition));
+        lost.retain(|_, first_read| *first_read >= writer.since);
+
+        // Until a read shows the value, it may be why a condition fails.
+        let gap = case.own_gap();
+        let may_be_hidden = lost.values().any(|first_read| gap.from >= writer.since && gap.until < *first_read);
+        let is_unclear = |index: u32| may_be_hidden && accesses(check, index).0.is_empty();
+        let is_seen = |index: u32| accesses(check, index).0.iter().any(|seen| lost.contains_key(seen));
+        match case.results().any(is_seen) || example.failed_at.is_some_and(is_unclear) {
+            true => Answer::Explains(gap),
             false => Answer::DoesNotApply,
         }
     }

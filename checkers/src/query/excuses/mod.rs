@@ -66,6 +66,8 @@ pub(super) enum Admitted<'s> {
     AllButSkew(Option<&'s dyn Surroundings>),
     /// For histories that we have made up, and which therefore lack nothing.
     Retries,
+    /// For a period of a recording, whose gaps the caller allows for.
+    OldStates,
 }
 
 /// The excuses in the order in which they are asked.
@@ -73,6 +75,7 @@ fn all<'s>(admitted: Admitted<'s>, history: &History) -> Vec<Box<dyn Excuse + 's
     let (surroundings, doubts_clocks) = match admitted {
         Admitted::All(surroundings) => (surroundings, true),
         Admitted::AllButSkew(surroundings) => (surroundings, false),
+        Admitted::OldStates => return vec![Box::new(earlier::EarlierOperations::default())],
         Admitted::Retries => return vec![Box::new(retries::RetriedWrites::default())],
     };
     // A loss has the times of one host.
@@ -97,14 +100,19 @@ fn all<'s>(admitted: Admitted<'s>, history: &History) -> Vec<Box<dyn Excuse + 's
     excuses
 }
 
-/// The counterexample that remains of one, by the verdict of a check that allows for a gap.
-fn among(verdict: &Verdict, example: &Counterexample) -> Option<Answer> {
-    let Verdict::Violated(found) = verdict else { return None };
-    let remaining = found.iter().find(|found| found.partition == example.partition)?;
+/// What becomes of a counterexample, by the verdict of a check that allows for a gap.
+fn by_verdict(verdict: &Verdict, example: &Counterexample) -> Answer {
+    let found = if let Verdict::Violated(found) = verdict { &found[..] } else { &[] };
+    let Ok(at) = found.binary_search_by(|found| found.partition.cmp(&example.partition)) else {
+        let everything = Answer::Explains(Gap { from: i64::MIN, until: OPEN });
+        return verdict.limit().cloned().map_or(everything, Answer::Undecided);
+    };
+
+    let remaining = &found[at];
     // The first one says more, since it knows the times and the start.
     let is_same = remaining.failed_at == example.failed_at
         && remaining.operations.iter().all(|it| example.operations.contains(it));
-    Some(Answer::Remains(if is_same { example } else { remaining }.clone()))
+    Answer::Remains(if is_same { example } else { remaining }.clone())
 }
 
 /// The question that an excuse answers.

@@ -1,10 +1,9 @@
 //! The offsets between the clocks of hosts, as far as the calls between them bound those. A violation stands if it does for all.
 
-use super::{Admitted, Answer, Case, Excuse, Gap, Surroundings, weigh};
-use crate::history::OPEN;
+use super::{Admitted, Answer, Case, Excuse, Surroundings, by_verdict, weigh};
 use crate::properties::TimeUse;
 use crate::query::Query;
-use crate::verdict::{CauseKind, Verdict};
+use crate::verdict::Verdict;
 use std::cell::RefCell;
 
 const OFFSETS: &str = "it is violated by the recorded times, but not for all differences between the clocks that the calls \
@@ -55,24 +54,19 @@ impl Excuse for ProvenOffsets<'_> {
 
         // Only the operations on the reference's host keep their exact order, so each host of the counterexample is tried.
         let mut checked = self.checked.borrow_mut();
-        let mut is_bounded = false;
+        let mut answer = Answer::DoesNotApply;
         let references = example.failed_at.iter().chain(&example.operations);
         for corrections in references.filter_map(|&index| self.surroundings.corrections(check.history, index)) {
-            is_bounded = true;
             if checked.len() < MAX_REFERENCES && checked.iter().all(|known| known.corrections != corrections) {
                 checked.extend(self.verdict(case, &corrections).map(|verdict| Corrected { corrections, verdict }));
             }
-            if let Some(remains) = checked.iter().find_map(|known| super::among(&known.verdict, example)) {
-                return remains;
+            for known in checked.iter() {
+                answer = by_verdict(&known.verdict, example);
+                if matches!(answer, Answer::Remains(_)) {
+                    return answer;
+                }
             }
         }
-
-        match checked.first().map(|known| &known.verdict).filter(|_| is_bounded) {
-            None => Answer::DoesNotApply,
-            Some(Verdict::Unknown(limit)) if !matches!(limit.kind, CauseKind::MissingData | CauseKind::Unsupported) => {
-                Answer::Undecided(limit.clone())
-            }
-            Some(_) => Answer::Explains(Gap { from: i64::MIN, until: OPEN }),
-        }
+        answer
     }
 }

@@ -2,7 +2,6 @@
 
 use super::{Acquittal, Gap, Hearing, Suspicion};
 use crate::history::{OPEN, Period, Status, Value};
-use crate::models::store::Store;
 use crate::properties::{Object, linearizability};
 use crate::verdict::{Counterexample, Verdict};
 use std::collections::BTreeSet;
@@ -19,11 +18,9 @@ pub(super) fn unexplained(
     key: &Value,
     first: Acquittal,
 ) -> Result<Counterexample, Acquittal> {
-    // A custom model may know operations by their indices.
     let check = hearing.check;
-    let can_resume = check.custom.is_none() && check.entry.can_start_unknown() && !check.model.as_any().is::<Store>();
     let object = check.objects.binary_search_by(|(own, _)| own.cmp(key)).ok().map(|at| &check.objects[at]);
-    let Some(object) = object.filter(|_| can_resume && hearing.property.id == linearizability::ENTRY.id) else {
+    let Some(object) = object.filter(|_| check.can_resume() && hearing.property.id == linearizability::ENTRY.id) else {
         return Err(first);
     };
 

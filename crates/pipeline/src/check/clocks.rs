@@ -1,7 +1,6 @@
 //! How a check finds out which operations came before others: by their times, whose clocks may differ, or causally.
 
-use super::request::Source;
-use super::surroundings::SpanSurroundings;
+use super::surroundings::{SpanSurroundings, spans_of};
 use causet_checkers::history::{History, OPEN};
 use causet_checkers::order::Sort;
 use causet_checkers::{ClockBounds, Clocks, HappensBefore};
@@ -46,12 +45,9 @@ impl OperationOrder {
     pub(crate) fn of<'s>(
         &self,
         history: &History,
-        source: &Source<'s>,
-        is_lenient: bool,
+        spans: Option<&SpanStore>,
+        around: Option<SpanSurroundings<'s>>,
     ) -> Result<KnownOrder<'s>, String> {
-        let spans = source.spans;
-        // The clients of a run record every operation, with one clock.
-        let around = spans.filter(|_| source.run.is_none()).map(|spans| SpanSurroundings::new(spans, is_lenient));
         let traces = |option: &str| spans.ok_or(format!("{option} needs traces, but this is a history without them"));
         Ok(match self {
             Self::Times(clocks) => KnownOrder::Times(clocks.clone(), around),
@@ -67,11 +63,6 @@ pub fn clocks_within(difference: &ClockDifference) -> Clocks {
     let of = |(process, most): &(String, Duration)| (process.clone(), nanos(most));
     let processes = difference.processes.iter().map(of).collect();
     Clocks::Within(ClockBounds { difference: nanos(&difference.general), processes })
-}
-
-/// The span of each operation, failed ones last.
-pub(super) fn spans_of(history: &History) -> impl Iterator<Item = usize> {
-    (0..history.len() + history.failed()).map_while(|operation| history.position(operation)).map(|span| span as usize)
 }
 
 fn measured(history: &History, spans: &SpanStore) -> Result<Clocks, String> {

@@ -10,6 +10,7 @@ use super::request::{CheckOptions, Source, known_as};
 use super::results::{STRONGEST, add_hidden_anomalies, ask_open_question, explain, has_nothing_for, judge};
 use super::silence::SilenceCheck;
 use super::suggest::renamed;
+use super::surroundings::SpanSurroundings;
 use super::unread::obstacle;
 use super::why::{Checked, Surroundings};
 use super::workload::Workload;
@@ -346,10 +347,12 @@ impl CheckOptions {
         report: &mut Report,
     ) {
         let lost = source.lost.as_ref().filter(|_| !self.lenient).map(|lost| lost_data(lost));
+        // The clients of a run record every operation, with one clock.
+        let around = source.spans.filter(|_| source.run.is_none()).map(|it| SpanSurroundings::new(it, self.lenient));
         let order = match history.is_empty() {
             true => Ok(KnownOrder::Times(Clocks::Exact, None)),
             false => {
-                self.order.of(history, source, self.lenient).map_err(|missing| Unknown::new("missing-data", missing))
+                self.order.of(history, source.spans, around).map_err(|missing| Unknown::new("missing-data", missing))
             }
         };
         let of_run = Vec::from_iter(source.run.as_ref().map(|_| causet_lab::unchecked_results()));

@@ -1,6 +1,5 @@
 //! What the spans around some operations show: how the clocks of their hosts may differ, and which instances fell silent.
 
-use super::clocks::spans_of;
 use causet_checkers::history::History;
 use causet_checkers::{SilentInstance, Surroundings};
 use causet_traces::calls::Family;
@@ -44,6 +43,11 @@ impl<'s> SpanSurroundings<'s> {
     }
 }
 
+/// The span of each operation, failed ones last.
+pub(super) fn spans_of(history: &History) -> impl Iterator<Item = usize> {
+    (0..history.len() + history.failed()).map_while(|operation| history.position(operation)).map(|span| span as usize)
+}
+
 /// The corrections of a span's clock. Where no call bounds it, or a clock was set meanwhile, it is trusted as far as possible.
 fn range(offsets: &ClockOffsets, reference: StoredSpan<'_>, span: StoredSpan<'_>) -> Range {
     let most = |one, other| offsets.from(one, &[other]).ok().and_then(|most| most[0]);
@@ -78,7 +82,12 @@ impl Surroundings for SpanSurroundings<'_> {
             let instance = span.process_id().index();
             if last_spans[instance].saturating_add(SILENCE_NANOS) < last_call {
                 let (name, since) = (|| self.spans.full_process_name(instance), last_spans[instance].cast_signed());
-                let new = || SilentInstance { name: name(), since, operations: Vec::new() };
+                let new = || SilentInstance {
+                    name: name(),
+                    since,
+                    until: since.saturating_add_unsigned(SILENCE_NANOS),
+                    operations: Vec::new(),
+                };
                 silent.entry(instance).or_insert_with(new).operations.push(operation);
             }
         }
