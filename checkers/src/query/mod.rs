@@ -40,6 +40,7 @@ mod surroundings;
 mod transactions;
 mod turns;
 mod warnings;
+mod younger;
 
 pub use clocks::{ClockBounds, Clocks};
 pub use custom::CustomModel;

@@ -9,15 +9,16 @@
 //! Keys and registers get their guess from [`super::first_reads`]. Weaker levels allow more than one old state, and have
 //! an [excuse](super::excuses) for that.
 
+use super::younger::Younger;
 use super::{Prepared, build};
 use crate::budget::Budget;
 use crate::history::{History, Value};
 use crate::models::store::Store;
-use crate::models::{AnyModel, FromUnknown, KeyModels, OlderElements, Options};
+use crate::models::{AnyModel, FromUnknown, KeyModels, Options};
 use crate::properties::linearizability::{self, TIED_KEYS};
 use crate::properties::{Object, Subject, invariants};
-use crate::verdict::{Because, Cause, CauseKind, Counterexample, Verdict, Witness};
-use std::collections::{BTreeMap, BTreeSet};
+use crate::verdict::{Because, Cause, CauseKind, Counterexample, Verdict};
+use std::collections::BTreeMap;
 use std::sync::{Arc, Mutex, MutexGuard, OnceLock, PoisonError};
 
 pub(super) const EARLIER: &str =
@@ -30,27 +31,12 @@ pub(super) struct Starts {
     /// By key: the model from which the verdict on linearizability is reached, unless it is that of the first guess. For a
     /// history file, [`super::initial`] sets it.
     revised: Mutex<BTreeMap<Value, Arc<dyn AnyModel>>>,
-    younger: OnceLock<Younger>,
+    pub(super) younger: OnceLock<Younger>,
 }
 
 impl Starts {
     pub(super) fn revised(&self) -> MutexGuard<'_, BTreeMap<Value, Arc<dyn AnyModel>>> {
         self.revised.lock().unwrap_or_else(PoisonError::into_inner)
-    }
-}
-
-/// Collections without their older elements. If all operations have a valid order, so have these.
-pub(super) struct Younger {
-    /// If lists of elements had to be shortened. Operations keep their indices.
-    pub(super) history: Option<History>,
-    pub(super) older: BTreeMap<Value, OlderElements>,
-}
-
-impl Younger {
-    /// `None` if the object has no older elements.
-    pub(super) fn object(&self, (key, indices): &Object) -> Option<Object> {
-        let omitted = &self.older.get(key)?.omitted;
-        Some((key.clone(), indices.iter().copied().filter(|index| omitted.binary_search(index).is_err()).collect()))
     }
 }
 
@@ -108,26 +94,6 @@ impl Prepared<'_> {
         self.with_models(revised)
     }
 
-    pub(super) fn younger(&self) -> &Younger {
-        self.starts.younger.get_or_init(|| {
-            let (history, mut older) = (self.history, BTreeMap::new());
-            let Some(insertion) = self.entry.insertion() else { return Younger { history: None, older } };
-
-            let mut failures: BTreeMap<&Value, Vec<u32>> = BTreeMap::new();
-            for (index, failure) in (history.len() as u32..).zip(history.failures()) {
-                failures.entry(&failure.key).or_default().push(index);
-            }
-            for (key, indices) in &self.objects {
-                let indices = [&indices[..], failures.get(key).map_or(&[][..], Vec::as_slice)].concat();
-                let found = OlderElements::of(history, &indices, &*self.model, insertion);
-                older.extend((!found.elements.is_empty()).then(|| (key.clone(), found)));
-            }
-
-            let rests = Vec::from_iter(older.values().flat_map(|older| older.rests.iter().cloned()));
-            Younger { history: (!rests.is_empty()).then(|| history.with_results(rests)), older }
-        })
-    }
-
     /// The verdicts on the linearizability of all objects.
     pub(super) fn linearize_from_any_start(&self, subject: &Subject<'_>, budget: &Budget) -> Vec<Verdict> {
         let decide = |object: &Object, share: &Budget| self.decide_from_any_start(subject, object, share);
@@ -158,8 +124,7 @@ impl Prepared<'_> {
         };
         let revise = |model: Arc<dyn AnyModel>| drop(self.starts.revised().insert(key.clone(), model));
 
-        let first_guess = subject.model.of_key(key);
-        let guessed = decide(self.history, first_guess, object);
+        let guessed = decide(self.history, subject.model.of_key(key), object);
         let is_certain = self.first_reads.is_certain(key) || self.redis_model(key).is_some();
         if !matches!(guessed, Verdict::Violated(_)) || is_certain {
             return guessed;
@@ -172,30 +137,16 @@ impl Prepared<'_> {
             }
             _ => false,
         };
-        let younger = self.younger();
-        let is_queue = self.entry.insertion().is_some() && !matches!(self.entry.family, "set" | "list");
-        match younger.object(object) {
+        match self.younger().object(object) {
             // Older elements that nobody saw change nothing.
-            None if is_queue => return guessed,
+            None if self.is_queue() => return guessed,
             // The states that an argument names must not be those of a guess.
             None if !names_states(&guessed) && stands(&guessed) => return guessed,
             None => {}
             Some(rest) => {
-                if self.empties_older_first(&rest, |history, rest| decide(history, first_guess, rest)) {
+                if let Some(verdict) = self.decide_younger(&rest, &*unknown, &decide, &stands) {
                     revise(unknown);
-                    return Verdict::Holds(Witness { engine: "queue-patterns", ..Witness::default() });
-                }
-
-                let without = decide(younger.history.as_ref().unwrap_or(self.history), first_guess, &rest);
-                if let Verdict::Violated(found) = &without
-                    && (is_queue || stands(&without))
-                {
-                    // The argument should quote the lists as they were recorded.
-                    let shown = (key.clone(), Vec::from_iter(BTreeSet::from_iter(found[0].operations.iter().copied())));
-                    let again =
-                        younger.history.as_ref().filter(|_| !is_queue).map(|_| decide(self.history, &*unknown, &shown));
-                    revise(unknown);
-                    return again.filter(|again| matches!(again, Verdict::Violated(_))).unwrap_or(without);
+                    return verdict;
                 }
             }
         }
@@ -215,30 +166,6 @@ impl Prepared<'_> {
             Verdict::Unknown(_) if stands(&guessed) => guessed,
             verdict => verdict,
         }
-    }
-
-    /// Whether a queue is linearizable with each removal of an older element at its call. The removals that must wait for those
-    /// are then called no earlier. That leaves the `rest` to the fast methods, where a search would try each order of a backlog.
-    fn empties_older_first(&self, rest: &Object, decide: impl Fn(&History, &Object) -> Verdict) -> bool {
-        let (key, older) = (&rest.0, &self.younger().older[&rest.0]);
-        if self.entry.family != "fifo-queue" || !older.are_removed_once() {
-            return false;
-        }
-        let last_older =
-            older.omitted.iter().map(|&index| self.history.operation(index).call).max().unwrap_or(i64::MIN);
-
-        let times = rest.1.iter().map(|&index| {
-            let operation = self.history.operation(index);
-            let waits = match self.model.moved(self.history, index) {
-                Some((_, is_inserted)) => !is_inserted && self.entry.id == "fifo-queue",
-                None => true,
-            };
-            (if waits { operation.call.max(last_older) } else { operation.call }, operation.ret)
-        });
-        let times = Vec::from_iter(times);
-        let part = self.history.only(rest.1.iter().copied()).with_times(&times);
-        times.iter().all(|(call, ret)| call <= ret)
-            && matches!(decide(&part, &(key.clone(), Vec::from_iter(0..times.len() as u32))), Verdict::Holds(_))
     }
 
     /// The starts that the first results suggest, for a model with an option that sets it.

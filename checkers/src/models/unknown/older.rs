@@ -34,6 +34,13 @@ impl ModelEntry {
 }
 
 impl OlderElements {
+    /// The removals of the first element that was found more than once.
+    pub(crate) fn repeats(&self, history: &History, model: &dyn AnyModel) -> Vec<u32> {
+        let removes_it =
+            |&index: &u32| model.moved(history, index).is_some_and(|it| self.repeated.first() == Some(&it.0));
+        self.omitted.iter().copied().filter(removes_it).collect()
+    }
+
     /// Whether each of them was found by one removal of its own.
     pub(crate) fn are_removed_once(&self) -> bool {
         self.repeated.is_empty() && self.rests.is_empty()

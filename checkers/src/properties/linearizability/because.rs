@@ -313,7 +313,9 @@ impl Scene<'_> {
         let failed = failed.map_or_else(String::new, |index| {
             format!("; {} of process {} failed", self.quote(index), self.process(index))
         });
-        step("never-written", None, format!("{what} was never {written}{failed}"))
+        let never = if self.history.begins_late() { "not" } else { "never" };
+        let within = if self.history.begins_late() { " during the recording" } else { "" };
+        step("never-written", None, format!("{what} was {never} {written}{within}{failed}"))
     }
 
     /// The change before the failing operation, shown next to it if it fails alone.
