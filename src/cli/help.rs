@@ -18,7 +18,7 @@ Main uses, each with a line of its result:
   causet gate                              # run the checks of a CI job
       ✓ holds    every order is one unbroken trace through all services
   causet simulate --bin ./raft --seeds 1..10  # your own Raft: does it survive faults?
-      ✗ 3 of 10 seeds failed
+      ✗ 8 of 10 seeds failed
 
 More examples:
   causet query traces.jsonl --traces       # search traces, and find the slowest

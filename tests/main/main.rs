@@ -88,6 +88,7 @@ mod specified;
 mod spellings;
 mod split_histories;
 mod stale_leaders;
+mod storms;
 mod structure;
 mod surroundings;
 mod tidy;

@@ -369,7 +369,12 @@ fn correct_systems_are_not_accused_in_small_runs() {
 fn assert_none_is_accused(first_seed: u64, runs: u64, resized: fn(Experiment) -> Experiment) {
     for system in algorithms::ALL {
         let of = |seed| {
-            resized(if seed % 2 == 0 { experiment(*system, seed) } else { Experiment::hard(*system, seed, None) })
+            let hard = Experiment::hard(*system, seed, None);
+            resized(match seed % 4 {
+                1 => hard,
+                3 => hard.with_storm(&lab::Specified::default()),
+                _ => experiment(*system, seed),
+            })
         };
         let found = lab::search(of, first_seed..=first_seed + runs - 1, &Stop::new(), || {}).0;
         assert_eq!(found.seeds, runs);
@@ -432,7 +437,8 @@ fn planned_faults(options: &str) -> Vec<String> {
 
 #[test]
 fn a_list_of_faults_changes_what_the_seed_chooses() {
-    for options in ["--ops 50 --seed 1", "--ops 50 --seed 2", "--hard --seed 1", "--hard --seed 2", "--hard --seed 3"] {
+    // These seeds have no storm, which would take another course without one of its kinds.
+    for options in ["--ops 50 --seed 1", "--ops 50 --seed 2", "--hard --seed 1", "--hard --seed 6", "--hard --seed 9"] {
         let chosen = planned_faults(options);
         assert_eq!(planned_faults(&format!("{options} --faults default")), chosen, "{options}");
 

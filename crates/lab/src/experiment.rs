@@ -3,7 +3,7 @@
 use crate::node::{Cluster, Mutant, Random, System, Workload};
 use crate::programs;
 use crate::sim::faults::{self, Fault};
-use crate::sim::{LONGEST, Load, PlannedOperation, Recording, SECOND, Schedule, SimConfig, ambushes, dense};
+use crate::sim::{LONGEST, Load, PlannedOperation, Recording, SECOND, Schedule, SimConfig, Storm, ambushes, dense};
 
 /// Kinds that are not part of a swarm, but added to some hard runs.
 pub(super) const RARE: &[&str] =
@@ -62,7 +62,7 @@ pub enum FaultChoice {
 const PRECISE: &[&str] = &["stall"];
 
 /// The additional faults of a schedule.
-#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+#[derive(Clone, Debug, PartialEq)]
 pub enum FaultStyle {
     /// None.
     Plain,
@@ -70,6 +70,8 @@ pub enum FaultStyle {
     Ambushes,
     /// See [`dense`].
     Dense,
+    /// Faults that react to the run, so that no schedule has them in advance.
+    Storm(Storm),
 }
 
 /// Converts a duration in which faults may be active, and checks its limit.
@@ -111,13 +113,13 @@ impl Experiment {
             FaultChoice::Swarm => swarm(self.system, self.seed),
             FaultChoice::Windows(..) => Vec::new(),
         };
-        kinds.retain(|(fault, _)| !self.links_exclude(fault));
+        kinds.retain(|(fault, _)| !self.links_exclude(fault.entry.id));
         kinds
     }
 
     /// Whether the links of this run rule out a kind of fault.
-    pub(super) fn links_exclude(&self, fault: &Fault) -> bool {
-        matches!(fault.entry.id, "duplicate" | "reorder") && self.system.has_fifo_links(&self.options)
+    pub(super) fn links_exclude(&self, fault: &str) -> bool {
+        matches!(fault, "duplicate" | "reorder") && self.system.has_fifo_links(&self.options)
     }
 
     /// The number of servers below which a kind of fault can't have an effect on this system.
@@ -170,7 +172,7 @@ impl Experiment {
             }
             _ => {}
         }
-        if self.system.has_slow_steps() {
+        if self.system.has_slow_steps() && self.storm().is_none() {
             programs::stall_disks(&mut schedule, self.seed);
         }
         schedule
@@ -192,6 +194,7 @@ impl Experiment {
             active_ns: self.active_ns,
             settle_ns: 30 * SECOND,
             schedule: self.schedule(),
+            storm: self.storm().cloned(),
             recording,
             most_events: 2_000_000u64.saturating_add(self.operations.saturating_mul(2_000)),
             measures_recovery: false,

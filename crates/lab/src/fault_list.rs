@@ -118,6 +118,11 @@ impl FaultList {
         self.kinds.iter().any(|(fault, _)| fault.entry.id == id)
     }
 
+    /// Whether the seed may choose a kind of fault, with its own amount and nodes.
+    pub(super) fn leaves_to_seed(&self, id: &str) -> bool {
+        self.has_default && !self.has(id) && !self.removed.contains(&id)
+    }
+
     /// The kinds that must be active for a run to pass. `all` does not ask for the impossible.
     ///
     /// # Errors
@@ -127,7 +132,7 @@ impl FaultList {
         for (fault, _) in &self.kinds {
             let id = fault.entry.id;
             let is_named = self.named.contains(&id);
-            let is_excluded = experiment.links_exclude(fault);
+            let is_excluded = experiment.links_exclude(id);
             if is_named && is_excluded {
                 return Err(format!("links=fifo rules out the fault `{id}`; remove one of the two"));
             }
@@ -145,8 +150,8 @@ impl FaultList {
         if self.has_default {
             kinds = experiment.kinds();
             kinds.retain(|(fault, _)| !self.removed.contains(&fault.entry.id) && !self.has(fault.entry.id));
-            if let FaultChoice::Drawn(_, drawn) = experiment.faults {
-                style = drawn;
+            if let FaultChoice::Drawn(_, drawn) = &experiment.faults {
+                style = drawn.clone();
             }
         }
         kinds.extend(&self.kinds);
@@ -154,7 +159,7 @@ impl FaultList {
         experiment.aims.clone_from(&self.aims);
 
         // Ambushes, dense schedules and stalled disks add windows of kinds that were not chosen.
-        if !self.removed.is_empty() {
+        if !self.removed.is_empty() && experiment.storm().is_none() {
             let mut schedule = experiment.schedule();
             while let Some(window) = schedule.windows.iter().position(|of| self.removed.contains(&of.fault)) {
                 schedule = schedule.without(window);

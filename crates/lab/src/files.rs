@@ -9,7 +9,7 @@ use crate::node::record::{EventRow, Recorder};
 use crate::node::{ClientOperation, Cluster, Declared, Performed, Response, System, SystemInfo};
 use crate::outcome::FaultWindow;
 use crate::registry::suggest;
-use crate::sim::{Cue, LONGEST, PlannedOperation, Run, Schedule, When, Window, faults};
+use crate::sim::{Cue, LONGEST, PlannedOperation, Recording, Run, Schedule, When, Window, faults, simulate};
 use causet_checkers::history::Value;
 use serde::{Deserialize, Serialize};
 use std::fmt::Write as _;
@@ -254,8 +254,13 @@ struct FaultLine {
     amount: f64,
 }
 
-/// Writes an experiment as `run.toml`.
+/// Writes an experiment as `run.toml`. A storm is run first, since only that tells its faults.
 pub fn run_file(experiment: &Experiment) -> String {
+    if experiment.storm().is_some() {
+        let run = simulate(experiment.system, &experiment.config(Recording::History));
+        return run_file(&experiment.without_storm(&run));
+    }
+
     let about = experiment.system.about();
     let cluster = experiment.cluster();
     let name = |node| cluster.name(node).to_string();

@@ -1,6 +1,6 @@
 //! The kill matrix: which kinds of checks find each known bug, and how fast.
 
-use super::{Experiment, JudgedBy, attempt};
+use super::{Experiment, JudgedBy, Specified, attempt};
 use crate::node::{Mutant, System};
 use causet_checkers::budget::Stop;
 use rayon::prelude::*;
@@ -27,7 +27,7 @@ impl Row {
     }
 }
 
-/// Searches for seeds that reveal a bug; each seed is a run of [`Experiment::hard`]. The search ends after the first
+/// Searches for seeds that reveal a bug; each seed is a run of [`Experiment::hard`], or a storm. The search ends after the first
 /// chunk of seeds in which a check found the bug, after `most` seeds, or when stopped.
 pub fn kill(system: &'static dyn System, mutant: &'static Mutant, most: u64, stop: &Stop) -> Row {
     let mut row = Row { mutant, kills: [None; 3], seeds: 0, events: 0, detail: String::new() };
@@ -36,7 +36,8 @@ pub fn kill(system: &'static dyn System, mutant: &'static Mutant, most: u64, sto
         let runs: Vec<_> = chunk
             .par_iter()
             .map(|&seed| {
-                let (run, judgement) = attempt(&Experiment::hard(system, seed, Some(mutant)));
+                let (run, judgement) =
+                    attempt(&Experiment::hard(system, seed, Some(mutant)).or_storm(&Specified::default()));
                 (run.events, judgement)
             })
             .collect();

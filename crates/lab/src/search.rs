@@ -18,7 +18,7 @@ pub struct FailedSeed {
 }
 
 /// The result of a range of seeds.
-#[derive(Clone, Debug, Default)]
+#[derive(Clone, Default)]
 pub struct SearchResult {
     /// The number of seeds that were run; fewer than requested if the search was stopped.
     pub seeds: u64,
@@ -28,6 +28,8 @@ pub struct SearchResult {
     pub operations: u64,
     /// The seeds with violations, in ascending order.
     pub failures: Vec<FailedSeed>,
+    /// The first of them, in a form that can be saved without another run.
+    pub first_failed: Option<Experiment>,
     /// The seeds whose history could not be decided within the limits.
     pub unknown: Vec<u64>,
     /// The number of seeds whose history was not checked, and the reason.
@@ -96,6 +98,7 @@ pub fn search(
             found.unjudged.get_or_insert((0, why)).0 += 1;
         }
         if !judgement.wrong.is_empty() {
+            found.first_failed.get_or_insert_with(|| of(seed).without_storm(&run));
             found.failures.push(FailedSeed { seed, wrong: judgement.wrong });
         }
         found

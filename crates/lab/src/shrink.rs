@@ -2,18 +2,26 @@
 //!
 //! The operations first get the fixed call times of the failing run, so that removing one does not change when the
 //! others are called. Delta debugging then removes faults and operations (Zeller and Hildebrandt, "Simplifying and
-//! Isolating Failure-Inducing Input", 2002).
+//! Isolating Failure-Inducing Input", 2002). A storm, also a saved one, first loses whole phases.
 
-use super::{Experiment, FaultChoice, JudgedBy, attempt};
+use super::phases::{Failing, Trials, ending_at};
+use super::storms::called_operations;
+use super::{Experiment, FaultChoice, attempt};
 use crate::node::{Cluster, NodeId};
-use crate::sim::{FaultRecord, MILLISECOND, PlannedOperation, Schedule, When, Window, WindowId};
+use crate::sim::{FaultRecord, PlannedOperation, Run, Schedule, When, Window, WindowId};
 
 /// The maximum number of runs; the result is the smallest failing run found until then.
 const MOST_RUNS: u32 = 1500;
 
-/// The violated property, without details.
-pub(super) fn fingerprint(experiment: &Experiment) -> Vec<(JudgedBy, &'static str)> {
-    attempt(experiment).1.wrong.into_iter().map(|(kind, property, _)| (kind, property)).collect()
+/// Ends a storm at its first violation. Returns any other experiment unchanged.
+pub fn cut_storm(experiment: &Experiment, has_time: &dyn Fn() -> bool) -> Experiment {
+    if experiment.storm().is_none() {
+        return experiment.clone();
+    }
+    let (run, judgement) = attempt(experiment);
+    let Some((kind, property, _)) = judgement.wrong.first() else { return experiment.clone() };
+    let mut trials = Trials { violation: (*kind, *property), may_run: &mut || has_time() };
+    trials.cut(Failing { experiment: experiment.without_storm(&run), run }).experiment
 }
 
 /// Searches for a smaller run that has the same first violation. Returns a run without a violation unchanged. Ends when
@@ -21,40 +29,24 @@ pub(super) fn fingerprint(experiment: &Experiment) -> Vec<(JudgedBy, &'static st
 pub fn shrink_while(experiment: &Experiment, has_time: &dyn Fn() -> bool) -> Experiment {
     let (run, judgement) = attempt(experiment);
     let Some((kind, property, _)) = judgement.wrong.first() else { return experiment.clone() };
-    let first = (*kind, *property);
     let mut runs = 0;
-    let mut fails = |candidate: &Experiment| {
+    let mut may_run = || {
         runs += 1;
-        runs <= MOST_RUNS && has_time() && fingerprint(candidate).contains(&first)
+        runs <= MOST_RUNS && has_time()
     };
-    let cluster = experiment.cluster();
-    let faults = FaultChoice::Windows(experiment.schedule(), cluster.servers > cluster.members);
-    let mut best = Experiment { faults, ..experiment.clone() };
-    // Otherwise the faults would move with each removed operation.
-    if experiment.system.triggers_count_operations() {
-        let windows = run.faults.iter().filter_map(at_fixed_time).collect();
-        let pinned = Experiment { faults: FaultChoice::Windows(Schedule { windows }, false), ..best.clone() };
-        if fails(&pinned) {
-            best = pinned;
-        }
-    }
-    // Every run adds the last reads of its clients.
-    let drawn = run.observed.performed.iter().filter(|of| run.ending_ns.is_none_or(|ending| of.call_ns < ending));
-    let planned =
-        drawn.map(|of| PlannedOperation { client: of.client, at_ns: of.call_ns, operation: of.operation.clone() });
-    let fixed = Experiment { planned: planned.collect(), ..best.clone() };
-    if fails(&fixed) {
-        best = fixed;
-    }
-    // A slow system has time for few runs, so it begins with the cut that saves most.
-    if experiment.system.has_slow_steps()
-        && let Some((_, time_ns, _)) = run.observed.broken.iter().find(|(broken, ..)| broken.invariant == first.1)
-        && *time_ns < best.active_ns
-        && let Some(shorter) = ending_at(&best, *time_ns)
-        && fails(&shorter)
-    {
-        best = shorter;
-    }
+    let mut trials = Trials { violation: (*kind, *property), may_run: &mut may_run };
+
+    let mut best = if experiment.storm().is_some() {
+        let ending = trials.shortest_ending(experiment, run);
+        trials.fewer_phases(ending).experiment
+    } else if experiment.planned.is_empty() {
+        with_fixed_times(experiment, &run, &mut trials)
+    } else {
+        let cut = trials.cut(Failing { experiment: experiment.clone(), run });
+        trials.fewer_phases(cut).experiment
+    };
+
+    let mut fails = |candidate: &Experiment| trials.failing(candidate.clone()).is_some();
     loop {
         let before = (best.schedule().windows.len(), best.planned.len());
         best = fewer_windows(best, &mut fails);
@@ -69,21 +61,33 @@ pub fn shrink_while(experiment: &Experiment, has_time: &dyn Fn() -> bool) -> Exp
     fewer_nodes(best, &mut fails)
 }
 
-/// The same run without the operations and faults that begin after a time; `None` if its operations are still drawn.
-fn ending_at(experiment: &Experiment, time_ns: u64) -> Option<Experiment> {
-    let mut shorter = experiment.clone();
-    // Without any planned operation, the workload would draw them again.
-    let earliest = shorter.planned.first()?.at_ns;
-    shorter.planned.retain(|planned| planned.at_ns <= time_ns.max(earliest));
-    shorter.active_ns = shorter.active_ns.min((time_ns + 1).next_multiple_of(MILLISECOND));
+/// Gives the faults and the operations the times that they had in a run, as far as it still fails then.
+fn with_fixed_times(experiment: &Experiment, run: &Run, trials: &mut Trials<'_>) -> Experiment {
+    let cluster = experiment.cluster();
+    let faults = FaultChoice::Windows(experiment.schedule(), cluster.servers > cluster.members);
+    let mut best = Experiment { faults, ..experiment.clone() };
 
-    if let FaultChoice::Windows(schedule, _) = &mut shorter.faults {
-        let is_later = |window: &Window| matches!(window.when, When::At(start_ns) if start_ns > time_ns + 1);
-        while let Some(window) = schedule.windows.iter().position(is_later) {
-            *schedule = schedule.without(window);
+    // Otherwise the faults would move with each removed operation.
+    if experiment.system.triggers_count_operations() {
+        let windows = run.faults.iter().filter_map(at_fixed_time).collect();
+        let pinned = Experiment { faults: FaultChoice::Windows(Schedule { windows }, false), ..best.clone() };
+        if let Some(pinned) = trials.failing(pinned) {
+            best = pinned.experiment;
         }
     }
-    Some(shorter)
+    if let Some(fixed) = trials.failing(Experiment { planned: called_operations(run), ..best.clone() }) {
+        best = fixed.experiment;
+    }
+
+    // A slow system has time for few runs, so it begins with the cut that saves most.
+    if experiment.system.has_slow_steps()
+        && let Some(time_ns) = trials.time_of_violation(run)
+        && let Some(shorter) = ending_at(&best, time_ns)
+        && let Some(shorter) = trials.failing(shorter)
+    {
+        best = shorter.experiment;
+    }
+    best
 }
 
 /// The window that repeats a fault, just after the step that may have triggered it.

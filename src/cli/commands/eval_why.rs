@@ -57,7 +57,7 @@ pub(in crate::cli) struct Arguments {
     /// Only these systems, bugs or runs: raft, raft/local-read or raft/local-read@48 [default: all]
     #[arg(value_name = "SYSTEM[/BUG[@SEED]]")]
     cases: Vec<String>,
-    /// Number of `simulate --hard` seeds to try for each bug
+    /// Number of seeds to try for each bug, as in `simulate --hard` without storms
     #[arg(long, value_name = "N", default_value_t = 200, value_parser = clap::value_parser!(u64).range(1..))]
     seeds: u64,
     /// The first of these seeds

@@ -5,8 +5,7 @@ use crate::cli::ids::Ids;
 use crate::cli::limits;
 use causet_formats::edited::read_text;
 use causet_harness::maelstrom::SimulatedProgram;
-use causet_lab::FaultList;
-use causet_lab::{self as lab, Experiment, Exploration, files};
+use causet_lab::{self as lab, Experiment, Exploration, FaultList, Specified, files};
 use causet_pipeline::{self as pipeline, Context, SimulateOptions, quoted};
 use causet_pipeline::{ProgramOptions, ProgramSimulation, RequiredFaults, require_faults};
 use causet_report::outcome::{LabReport, Report};
@@ -47,23 +46,23 @@ pub(in crate::cli) struct Arguments {
     /// Number of servers [default: depends on the system]
     #[arg(long, value_name = "N", value_parser = clap::value_parser!(u16).range(1..=64))]
     nodes: Option<u16>,
-    /// Number of clients [default: 5, or 2 with --exhaustive]
+    /// Number of clients [default: 5; 9 in a storm; 2 with --exhaustive]
     #[arg(long, value_name = "N", value_parser = clap::value_parser!(u16).range(1..=1000))]
     clients: Option<u16>,
-    /// Total number of operations [default: 2000; 300 with --bin; 3 with --exhaustive]
+    /// Total number of operations [default: 2000; 300 with --bin; 3 with --exhaustive; a storm chooses its own]
     #[arg(long, value_name = "N")]
     ops: Option<u64>,
-    /// Number of keys [default: 5, or 3 with --bin]
+    /// Number of keys [default: 5; 3 with --bin; 1 in a storm]
     #[arg(long, value_name = "N", value_parser = clap::value_parser!(u64).range(1..))]
     keys: Option<u64>,
     /// Workload (see `causet explain SYSTEM`); with --bin: lin-kv [default] or txn-list-append
     #[arg(long, value_name = "ID")]
     workload: Option<String>,
-    /// Simulated time during which faults are injected [default: 10s, or 5s with --bin]
+    /// Simulated time during which faults are injected [default: 10s; 5s with --bin; 15s in a storm]
     #[arg(long, value_name = "DURATION", value_parser = duration)]
     duration: Option<Duration>,
     /// Faults to inject (see `causet list faults`), such as partition,drop=0.3 or default,-duplicate,outage; all; none
-    /// [default: a few, chosen by the seed]
+    /// [default: a few, chosen by the seed; with --bin or --hard, most seeds have a storm of short faults]
     #[arg(long, value_name = "IDS", value_parser = Ids::Of(&["faults"]), hide_possible_values = true)]
     faults: Option<String>,
     /// Allow faults that the system does not tolerate
@@ -136,7 +135,7 @@ pub(in crate::cli) fn run(args: &Arguments, global: &Global) -> Result<u8, Strin
             SimulateOptions { shrink: args.shrink.is_some(), out: Some(folder.clone()), replayed: args.replay.clone() };
         let faults =
             args.faults.as_ref().map(|text| FaultList::parse(text, experiment.system, args.beyond)).transpose()?;
-        let of = |seed: u64| of_seed(&experiment, seed, args.hard, faults.as_ref());
+        let of = |seed: u64| of_seed(&experiment, seed, args, faults.as_ref());
         let first = of(args.seeds.as_ref().map_or(experiment.seed, |seeds| *seeds.start()));
         let kinds = faults.as_ref().map_or(Ok(Vec::new()), |faults| faults.required(&first))?;
         let required_faults = RequiredFaults { kinds, seed_chooses_run: args.hard };
@@ -163,13 +162,21 @@ pub(in crate::cli) fn run(args: &Arguments, global: &Global) -> Result<u8, Strin
 }
 
 /// The experiment of a seed. What the command line specifies takes precedence over what the seed chooses.
-fn of_seed(specified: &Experiment, seed: u64, is_hard: bool, faults: Option<&FaultList>) -> Experiment {
+fn of_seed(specified: &Experiment, seed: u64, args: &Arguments, faults: Option<&FaultList>) -> Experiment {
     let mut experiment = Experiment { seed, ..specified.clone() };
-    if is_hard {
+    if args.hard {
         experiment = Experiment::hard(specified.system, seed, specified.mutant);
         experiment.options.retain(|(name, _)| specified.options.iter().all(|(other, _)| other != name));
         experiment.options.extend_from_slice(&specified.options);
     }
+
+    let is_program = specified.system.command().is_some();
+    if args.hard || is_program && args.replay.is_none() {
+        let active_ns = args.duration.map(|_| specified.active_ns);
+        let Arguments { clients, keys, ops: operations, .. } = *args;
+        experiment = experiment.or_storm(&Specified { clients, operations, keys, active_ns, faults });
+    }
+
     match faults {
         Some(faults) => faults.apply(experiment),
         None => experiment,

@@ -26,6 +26,22 @@ fn a_correct_program_passes_under_all_faults() {
 }
 
 #[test]
+fn a_storm_obeys_the_options_and_is_replayed_exactly() {
+    skip_without!(&["python3"]);
+    let desk = desk();
+    simulate(&desk, "--seed 2 --nodes 2 --clients 4 --duration 3s --faults default,-partition", "none")
+        .exits(0)
+        .says("on 2 servers with 4 clients")
+        .omits("partition");
+    assert_eq!(desk.read("out/run.toml").matches("[[operation]]").count(), 60);
+
+    desk.run("simulate --replay out/run.toml --out again").exits(0);
+    for file in ["history.jsonl", "traces.otlp.jsonl", "run.toml"] {
+        assert!(desk.read(&format!("out/{file}")) == desk.read(&format!("again/{file}")), "{file}");
+    }
+}
+
+#[test]
 fn a_violation_is_shrunk_and_replayed_only_on_request() {
     skip_without!(&["python3"]);
     let desk = desk();

@@ -13,7 +13,8 @@ use crate::node::record::{FaultEffect, Harm, Recorder};
 use crate::node::{NodeId, Performed};
 use crate::outcome::{CheckResult, FaultWindow, Violation};
 use crate::shrink::reduce;
-use crate::sim::{MILLISECOND, PlannedOperation, Recording, Run, Schedule, Variation, When, Window, vary};
+use crate::sim::{MILLISECOND, Recording, Run, Schedule, Variation, When, Window, vary};
+use crate::storms::called_operations;
 use crate::why::{CheckedAs, onset};
 use crate::{Experiment, FaultChoice, JudgedBy, attempt, judge, judged_history};
 use causet_checkers::Shrink;
@@ -106,13 +107,9 @@ fn pinned(experiment: &Experiment, run: &Run, until_ns: u64) -> Experiment {
         Some(Window { nodes: record.nodes.clone(), role: None, when: When::At(start + lag), duration_ns, ..window })
     };
     let windows = experiment.schedule().windows.into_iter().zip(&run.faults).filter_map(pin).collect();
-    // Every run adds the last reads of its clients.
-    let drawn = run.observed.performed.iter().filter(|of| run.ending_ns.is_none_or(|ending| of.call_ns < ending));
-    let planned =
-        drawn.map(|of| PlannedOperation { client: of.client, at_ns: of.call_ns, operation: of.operation.clone() });
     let cluster = experiment.cluster();
     let faults = FaultChoice::Windows(Schedule { windows }, cluster.servers > cluster.members);
-    Experiment { planned: planned.collect(), faults, aims: Vec::new(), ..experiment.clone() }
+    Experiment { planned: called_operations(run), faults, aims: Vec::new(), ..experiment.clone() }
 }
 
 impl DiagnosedRun {
@@ -122,7 +119,7 @@ impl DiagnosedRun {
         let (time, _, result, _) = first_violation(experiment, &whole, None, Shrink::Off)?;
         // The last reads need the whole run.
         let until_ns = whole.ending_ns.is_none_or(|ending| time < ending).then_some(time + NEAR);
-        let experiment = pinned(experiment, &whole, until_ns.unwrap_or(u64::MAX));
+        let experiment = pinned(&experiment.without_storm(&whole), &whole, until_ns.unwrap_or(u64::MAX));
         let (run, _) = vary(
             experiment.system,
             &experiment.config(Recording::Full),

@@ -75,14 +75,16 @@ impl<'a> ProgramSimulation<'a> {
         folder: &Path,
     ) -> Result<Report, String> {
         let first = of(*seeds.start());
-        let (found, aborted) = search_seeds(&of, seeds.clone(), self.context);
+        let (mut found, aborted) = search_seeds(&of, seeds.clone(), self.context);
         let coverage = self.program.take_coverage();
-        let failed = found.failures.first().map(|failure| failure.seed);
+        let first_failed = found.first_failed.take();
+        let failed = first_failed.as_ref().map(|experiment| experiment.seed);
         let mut report = report_search(&first, &seeds, found, self.context);
         require_faults(&mut report, &first, &self.options.required_faults);
 
-        if let Some(seed) = failed {
-            let files = self.save_failure(&of(seed), &folder.join(format!("seed-{seed}")), &mut report.errors)?;
+        if let Some(found) = &first_failed {
+            let folder = folder.join(format!("seed-{}", found.seed));
+            let files = self.save_failure(&of(found.seed), found, &folder, &mut report.errors)?;
             if let Some(LabReport::Search(search)) = &mut report.lab {
                 search.files = files;
             }
@@ -101,20 +103,22 @@ impl<'a> ProgramSimulation<'a> {
         Ok(self.conclude(&first, report, &coverage))
     }
 
-    /// Writes the files of a seed that has failed in a search, and returns their paths.
+    /// Writes the files of a seed that has failed in a search, and returns their paths. `found` repeats the run
+    /// of the search.
     fn save_failure(
         &mut self,
         experiment: &Experiment,
+        found: &Experiment,
         folder: &Path,
         errors: &mut Vec<InputError>,
     ) -> Result<Vec<String>, String> {
-        // No node runs after a stop, but the seed is all that a replay needs.
+        // No node runs after a stop, but a replay needs no run.
         if self.context.stopped().is_some() {
             if self.options.shrink.is_some() {
                 self.warnings
                     .push("the search was interrupted; to shrink its failure, replay it with --shrink".to_owned());
             }
-            let path = write_run_file(folder, experiment).map_err(|error| errors.push(error));
+            let path = write_run_file(folder, found).map_err(|error| errors.push(error));
             return Ok(path.into_iter().collect());
         }
 
@@ -142,7 +146,8 @@ impl<'a> ProgramSimulation<'a> {
         let ((mut run, mut judgement), mut audit) = perform(experiment)?;
         let coverage = std::mem::take(&mut audit.coverage);
 
-        if let Some(limit) = self.options.shrink.filter(|_| !judgement.wrong.is_empty() && audit.difference.is_none()) {
+        let is_repeatable_failure = !judgement.wrong.is_empty() && audit.difference.is_none();
+        if is_repeatable_failure && let Some(limit) = self.options.shrink {
             let (smaller, is_complete) = minimize(experiment, limit, self.context);
             let ((smaller_run, its_judgement), its_audit) = perform(&smaller)?;
             // An interrupt or a program that is not deterministic must not lose the violation.
@@ -161,6 +166,12 @@ impl<'a> ProgramSimulation<'a> {
             }
             if !is_complete && self.context.stopped().is_none() {
                 self.warnings.push("shrinking ran out of time; --shrink=DURATION allows more".to_owned());
+            }
+        } else if is_repeatable_failure && experiment.storm().is_some() {
+            let shorter = lab::cut_storm(experiment, &|| self.context.stopped().is_none());
+            let ((shorter_run, its_judgement), its_audit) = perform(&shorter)?;
+            if self.context.stopped().is_none() && !its_judgement.wrong.is_empty() {
+                (shown, run, judgement, audit) = (shorter, shorter_run, its_judgement, its_audit);
             }
         }
 

@@ -118,15 +118,16 @@ pub fn simulate_seeds(
     options: &SimulateOptions,
     context: &Context,
 ) -> Report {
-    let (found, _) = search_seeds(&of, seeds.clone(), context);
-    let failed = found.failures.first().map(|failure| failure.seed);
+    let (mut found, _) = search_seeds(&of, seeds.clone(), context);
+    let failed = found.first_failed.take();
     let first = of(*seeds.start());
     let mut report = report_search(&first, &seeds, found, context);
     require_faults(&mut report, &first, &named_faults(&first));
 
-    if let (Some(seed), Some(folder)) = (failed, &options.out) {
+    if let (Some(failed), Some(folder)) = (failed, &options.out) {
+        let seed = failed.seed;
         let folder = folder.join(format!("seed-{seed}"));
-        let smaller = minimize(&of(seed), options.shrink, context);
+        let smaller = if context.stopped().is_some() { failed } else { minimize(&of(seed), options.shrink, context) };
         // After a stop, there may be no time to record a run, but a replay needs none.
         let files = if context.stopped().is_some() {
             Vec::from_iter(write_run_file(&folder, &smaller).map_err(|error| report.errors.push(error)))
@@ -256,11 +257,11 @@ pub fn kill_mutants(mutants: &[(&'static dyn System, &'static Mutant)], most: u6
     report
 }
 
-/// The experiment to record. With `shrink`, it is minimized until the work is stopped.
+/// The experiment to record. With `shrink`, it is minimized until the work is stopped; otherwise, only a storm is cut.
 fn minimize(experiment: &Experiment, shrink: bool, context: &Context) -> Experiment {
     context.begin(if shrink { "minimizing" } else { "simulating" });
     let has_time = || context.stopped().is_none();
-    if shrink && has_time() { lab::shrink_while(experiment, &has_time) } else { experiment.clone() }
+    if shrink && has_time() { lab::shrink_while(experiment, &has_time) } else { lab::cut_storm(experiment, &has_time) }
 }
 
 /// The kinds of faults that the user has asked for.
@@ -399,7 +400,7 @@ fn write(
         Box::new(|to| files::write_history(experiment, run, to)),
         Box::new(write_traces),
         Box::new(|to| files::write_truth(experiment, run, judgement, to)),
-        Box::new(|to| to.write_all(files::run_file(experiment).as_bytes())),
+        Box::new(|to| to.write_all(files::run_file(&experiment.without_storm(run)).as_bytes())),
     ];
 
     let _claim = match OutFolder::claim_for_replay(folder, &RUN_FILES, replayed) {

@@ -4,8 +4,8 @@ use super::more;
 use crate::Look;
 use crate::numbers::{count, counted, duration};
 use crate::outcome::{
-    ExhaustiveRun, FaultSummary, MutantRow, RunFailure, ScriptRun, ScriptStep, SeedSearch, Simulation, StoryLine,
-    Sweep, SweepRow, Unjudged,
+    ExhaustiveRun, FaultSummary, MutantRow, RunFailure, ScriptRun, ScriptStep, SeedSearch, Simulation, Sweep, SweepRow,
+    Unjudged,
 };
 use crate::style::{BAD, DIM, GOOD, HEAD, ODD};
 use crate::units::show_seconds;
@@ -24,7 +24,7 @@ pub(super) fn simulation(out: &mut String, of: &Simulation, look: &Look) {
             counted(of.messages, "message")
         );
         faults(out, &of.faults, "window");
-        story(out, &of.story, look);
+        story(out, of, look);
     }
     let total = of.ok + of.failed + of.unknown;
     let parts = format!("{} ok, {} failed, {} unknown", count(of.ok), count(of.failed), count(of.unknown));
@@ -115,13 +115,24 @@ fn faults(out: &mut String, faults: &[FaultSummary], unit: &str) {
     put!(out, "faults: {}", faults.iter().map(each).collect::<Vec<_>>().join(", "));
 }
 
-fn story(out: &mut String, lines: &[StoryLine], look: &Look) {
+/// The milestones and faults. If a failed run has too many, those that led up to its violation are shown.
+fn story(out: &mut String, of: &Simulation, look: &Look) {
+    let lines = &of.story;
     if lines.is_empty() {
         return;
     }
     out.push('\n');
     let most = if look.verbosity > 0 { usize::MAX } else { look.limit.map_or(usize::MAX, |limit| limit * 2) };
     let width = lines.iter().map(|line| line.node.len()).max().unwrap_or(0);
+
+    // Only the violation of an invariant has a line.
+    let violation = lines.iter().position(|line| line.text.starts_with('✗')).unwrap_or(lines.len() - 1);
+    let skipped = if of.wrong.is_empty() { 0 } else { (violation + 1).saturating_sub(most) };
+    if skipped > 0 {
+        put!(out, "{DIM}{:>10}   {skipped} earlier (-v shows all){DIM:#}", "…");
+    }
+
+    let lines = &lines[skipped..];
     for line in lines.iter().take(most) {
         let time = show_seconds(line.time_ns);
         let (style, mark) = if line.fault { (ODD, "⚡") } else { (Style::new(), " ") };

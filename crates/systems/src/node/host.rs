@@ -26,6 +26,10 @@ mod violations;
 pub trait Environment {
     /// The clocks of a node at this moment.
     fn clocks(&self, node: NodeId) -> ClockReading;
+    /// Whether messages need their names even if the run is not recorded.
+    fn needs_message_names(&self) -> bool {
+        false
+    }
     /// Sends a message.
     fn send(&mut self, parcel: Parcel);
     /// Sets a timer. When `after` has passed on the node's own clock, its input is [`HostInput::Timer`] with this number.
@@ -309,6 +313,11 @@ impl<'a> Host<'a> {
     #[cfg(feature = "serve")]
     pub(crate) fn process(&self, node: NodeId) -> Option<&dyn AnyNode> {
         self.nodes[node.index()].process.as_deref()
+    }
+
+    /// The server that a running node takes for the leader.
+    pub(crate) fn known_leader(&self, node: NodeId) -> Option<NodeId> {
+        self.nodes[node.index()].process.as_ref()?.known_leader()
     }
 
     /// The running servers that have a role.

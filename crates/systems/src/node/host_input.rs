@@ -47,7 +47,7 @@ pub struct DiskContents {
 pub struct Parcel {
     pub from: NodeId,
     pub to: NodeId,
-    /// The name of the message; empty if the run is not recorded.
+    /// The name of the message; empty unless the run is recorded, or the environment needs it.
     pub name: &'static str,
     /// See [`envelope`](super::envelope); empty if the run is not recorded.
     pub context: Bytes,

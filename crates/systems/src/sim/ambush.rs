@@ -6,7 +6,7 @@
 //! the delays and the durations.
 
 use super::faults::{self, Fault};
-use super::schedule::{Cue, When, Window, WindowId, random_server, random_side};
+use super::schedule::{Cue, When, Window, WindowId, log_uniform, random_server, random_side};
 use super::{MILLISECOND, SECOND};
 use crate::node::{Cluster, NodeId, Random};
 
@@ -99,14 +99,6 @@ fn whom(random: &mut Random, cluster: Cluster, fault: &str, when: &When) -> Vec<
 fn small(random: &mut Random, most: u64) -> u64 {
     let most = if random.chance(0.4) { 1 } else { random.between(1, most) };
     random.between(1, most)
-}
-
-/// Draws a number with a log-uniform distribution.
-fn log_uniform(random: &mut Random, low: u64, high: u64) -> u64 {
-    // Integer arithmetic only: floating-point logarithms differ between platforms in their last bits.
-    let doublings = (high / low).ilog2();
-    let low = low << random.below(u64::from(doublings) + 1);
-    random.between(low, (2 * low).min(high.max(low)))
 }
 
 #[cfg(test)]

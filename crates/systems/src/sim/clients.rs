@@ -57,6 +57,8 @@ struct Drawn {
     /// The number of operations that may still be called before all faults heal, and in total.
     before: u64,
     left: u64,
+    /// The number of operations that the pauses spread over the time of the faults.
+    spread: u64,
     called: u64,
     mean_pause: u64,
     burst: u64,
@@ -72,7 +74,8 @@ impl Clients {
                 let before = operations - after;
                 let mean_pause = mean_pause(active_ns, clients, before);
                 let (keys, left, burst) = (*keys, *operations, (*burst).max(1));
-                drawn = Some(Drawn { workload: *workload, keys, before, left, called: 0, mean_pause, burst });
+                let workload = *workload;
+                drawn = Some(Drawn { workload, keys, before, left, spread: before, called: 0, mean_pause, burst });
             }
             Load::Planned(operations) => {
                 for of in operations {
@@ -124,6 +127,28 @@ impl Clients {
         let unique = drawn.called;
         let (random, keys) = (&mut self.random, drawn.keys);
         Some((drawn.workload.next)(&mut Draw { random, client: number as u16, unique, keys }))
+    }
+
+    /// Allows one more operation before the faults heal.
+    pub(super) fn add_operation(&mut self) {
+        if let Some(drawn) = &mut self.drawn {
+            drawn.before += 1;
+            drawn.left += 1;
+        }
+    }
+
+    /// Whether the clients have called fewer operations than even pauses would have allowed.
+    pub(super) fn is_behind(&self, now: u64, active_ns: u64) -> bool {
+        self.drawn.as_ref().is_some_and(|drawn| {
+            u128::from(drawn.called) * u128::from(active_ns) < u128::from(drawn.spread) * u128::from(now)
+        })
+    }
+
+    /// Drops the operations that should have been called before the faults heal.
+    pub(super) fn drop_overdue(&mut self) {
+        if let Some(drawn) = &mut self.drawn {
+            drawn.left -= std::mem::take(&mut drawn.before);
+        }
     }
 
     /// Plans the last operations of all clients, once everything else is done. Returns whether there are any.

@@ -6,7 +6,7 @@
 //! clock.
 //!
 //! Faults are data: a [`Schedule`] is planned from the seed (or read from a file), and its open windows determine the
-//! current [`Conditions`]. Each kind of fault has a file in [`faults`].
+//! current [`Conditions`]. Each kind of fault has a file in [`faults`]. A [`Storm`] adds windows while the run goes on.
 
 mod ambush;
 mod clients;
@@ -19,6 +19,7 @@ mod network;
 mod queue;
 mod replay;
 mod schedule;
+mod storm;
 #[cfg(test)]
 mod tests;
 mod world;
@@ -31,6 +32,7 @@ pub use conditions::{Act, Conditions, DiskCondition, LinkState, NodeCondition};
 pub use disk::Disk;
 pub use replay::{Tape, Variation};
 pub use schedule::{Cue, FaultPlan, Schedule, When, Window, WindowId};
+pub use storm::{PhaseRecord, Reenactment, Storm};
 pub use world::{End, FaultRecord, Run, SimConfig, simulate, vary};
 
 /// A second in the unit of all times, the nanosecond.

@@ -45,6 +45,15 @@ impl<T> Queue<T> {
         self.slots[slot as usize].take().map(|happening| (time, happening))
     }
 
+    /// The first later time that has no event. O(n).
+    pub fn free_time_after(&self, time: u64) -> u64 {
+        let mut free = time + 1;
+        while self.heap.iter().any(|Reverse(entry)| entry.time == free) {
+            free += 1;
+        }
+        free
+    }
+
     /// Removes the events that meet a condition, and returns them in no particular order. O(n).
     pub fn extract(&mut self, is_extracted: impl Fn(&T) -> bool) -> Vec<T> {
         let mut extracted = Vec::new();

@@ -156,6 +156,14 @@ impl FaultPlan<'_> {
     }
 }
 
+/// Draws a number with a log-uniform distribution.
+pub(super) fn log_uniform(random: &mut Random, low: u64, high: u64) -> u64 {
+    // Integer arithmetic only: floating-point logarithms differ between platforms in their last bits.
+    let doublings = (high / low).ilog2();
+    let low = low << random.below(u64::from(doublings) + 1);
+    random.between(low, (2 * low).min(high.max(low)))
+}
+
 /// A random server.
 pub(super) fn random_server(random: &mut Random, cluster: Cluster) -> NodeId {
     NodeId(random.below(u64::from(cluster.servers)) as u16)

@@ -129,6 +129,7 @@ fn config(seed: u64, schedule: Schedule) -> SimConfig {
         active_ns: 4 * SECOND,
         settle_ns: 10 * SECOND,
         schedule,
+        storm: None,
         recording: Recording::Full,
         most_events: 1_000_000,
         measures_recovery: false,

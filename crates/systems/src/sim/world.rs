@@ -9,7 +9,8 @@ use super::network::{Fate, Network};
 use super::queue::Queue;
 use super::replay::{Deck, Tape, User, Variation};
 use super::schedule::{Schedule, When, Window, WindowId};
-use super::{MILLISECOND, SECOND, faults};
+use super::storm::{PhaseLog, PhaseRecord};
+use super::{MILLISECOND, SECOND, Storm, faults};
 use crate::node::host::{ClockReading, Environment, HALT, Host, HostInput, NewWrite, Observed, Parcel, Stepped};
 use crate::node::record::{Harm, Incarnation, Recording};
 use crate::node::{
@@ -18,12 +19,14 @@ use crate::node::{
 };
 use causet_checkers::history::Value;
 use std::collections::{BTreeSet, VecDeque};
+use stormy::{ActiveStorm, Deferred};
 
 mod effects;
 mod faulty;
 mod fifo;
 mod final_reads;
 mod steps;
+mod stormy;
 mod surroundings;
 
 /// The maximum number of [`crate::node::SystemInfo::settles`] notes later than 0.3 s after all faults have healed.
@@ -51,6 +54,8 @@ pub struct SimConfig {
     pub settle_ns: u64,
     /// The faults.
     pub schedule: Schedule,
+    /// Adds faults and operations in reaction to the steps of the servers.
+    pub storm: Option<Storm>,
     /// How much is recorded.
     pub recording: Recording,
     /// The run stops after this number of events: a faulty protocol can send messages without end.
@@ -79,6 +84,10 @@ pub struct Run {
     pub observed: Observed,
     /// The fault windows with the affected nodes, the actual times and the number of activations.
     pub faults: Vec<FaultRecord>,
+    /// The windows that a storm has added. After those of the schedule, they repeat its faults.
+    pub storm_windows: Vec<Window>,
+    /// The phases of the storm.
+    pub phases: Vec<PhaseRecord>,
     /// The milestones of the run: time, node and note.
     pub story: Vec<(u64, NodeId, Note)>,
     /// The number of simulated events.
@@ -110,6 +119,13 @@ pub struct FaultRecord {
     pub amount: f64,
 }
 
+impl FaultRecord {
+    fn unopened(window: &Window) -> Self {
+        let Window { fault, amount, .. } = *window;
+        Self { fault, nodes: window.nodes.clone(), start_ns: None, end_ns: 0, activations: 0, amount }
+    }
+}
+
 /// A future event in the queue.
 #[derive(Debug)]
 enum Happening {
@@ -130,6 +146,8 @@ enum Happening {
         bytes: Option<Vec<u8>>,
     },
     Invoke(NodeId),
+    /// The call in a phase of a storm.
+    InvokeEarly(NodeId),
     Reconfigure(ClientOperation),
     Wake(NodeId),
     Revive(Incarnation),
@@ -185,6 +203,8 @@ struct Surroundings<'a> {
     unrest: u64,
     deck: Deck<'a>,
     effects: effects::Effects,
+    /// The effects of the current step, if a storm looks at them first.
+    deferred: Option<Vec<Deferred>>,
 }
 
 struct World<'a> {
@@ -202,6 +222,11 @@ struct World<'a> {
     /// The end of the last fault, until the servers have settled.
     recovering_since: Option<u64>,
     recoveries: Vec<u64>,
+    /// `None` once the faults have healed.
+    storm: Option<ActiveStorm<'a>>,
+    phase_log: PhaseLog,
+    /// Whether the current event is the first of its nanosecond, and has not led to a step yet.
+    is_start_of_nanosecond: bool,
 }
 
 /// Runs a system. The result depends only on the arguments.
@@ -244,14 +269,6 @@ impl<'a> Surroundings<'a> {
         };
         let machines = cluster.nodes().map(machine).collect();
         let windows = config.schedule.windows.clone();
-        let record = |window: &Window| FaultRecord {
-            fault: window.fault,
-            nodes: window.nodes.clone(),
-            start_ns: None,
-            end_ns: 0,
-            activations: 0,
-            amount: window.amount,
-        };
         Self {
             config,
             about: system.about(),
@@ -261,7 +278,7 @@ impl<'a> Surroundings<'a> {
             network: Network::new(cluster.len(), stream("network")),
             disks: stream("disk"),
             conditions: Conditions::new(cluster),
-            records: windows.iter().map(record).collect(),
+            records: windows.iter().map(FaultRecord::unopened).collect(),
             windows,
             open: Vec::new(),
             waiting: Vec::new(),
@@ -274,6 +291,7 @@ impl<'a> Surroundings<'a> {
             unrest: 0,
             deck: Deck::Off,
             effects: effects::Effects::new(config.recording),
+            deferred: None,
         }
     }
 }
@@ -294,6 +312,9 @@ impl<'a> World<'a> {
             ending_ns: None,
             recovering_since: None,
             recoveries: Vec::new(),
+            storm: ActiveStorm::of(config),
+            phase_log: PhaseLog::default(),
+            is_start_of_nanosecond: false,
         }
     }
 
@@ -339,6 +360,7 @@ impl<'a> World<'a> {
                 return End::Time;
             }
             debug_assert!(time >= self.env.now, "time goes forwards");
+            self.is_start_of_nanosecond = time > self.env.now;
             self.env.now = time;
             self.happen(happening);
             while let Some(window) = self.env.due.pop() {
@@ -421,14 +443,8 @@ impl<'a> World<'a> {
                     self.give(by.node, HostInput::Blob { name, bytes });
                 }
             }
-            Happening::Invoke(client) => {
-                if !self.host.operations().is_busy(client)
-                    && let Some(operation) = self.env.clients.next(client)
-                {
-                    let call = self.host.call(client, operation, self.env.now);
-                    self.give(client, call);
-                }
-            }
+            Happening::Invoke(client) => self.invoke(client),
+            Happening::InvokeEarly(client) => self.invoke_early(client),
             // Skip a membership change that has not begun when all faults heal.
             Happening::Reconfigure(_) if self.env.healed => {}
             Happening::Reconfigure(operation) => {
@@ -450,6 +466,17 @@ impl<'a> World<'a> {
             Happening::Close(window) => self.close(window),
             Happening::Heal => self.heal(),
             Happening::Tick => self.env.queue.push(self.env.now + LOOK_EVERY, Happening::Tick),
+        }
+    }
+
+    /// A client calls its next operation, unless it is busy or has none.
+    fn invoke(&mut self, client: NodeId) {
+        if !self.host.operations().is_busy(client)
+            && let Some(operation) = self.env.clients.next(client)
+        {
+            self.end_workload_of_storm();
+            let call = self.host.call(client, operation, self.env.now);
+            self.give(client, call);
         }
     }
 
@@ -491,6 +518,8 @@ impl<'a> World<'a> {
             end,
             observed,
             faults: self.env.records,
+            storm_windows: self.env.windows.split_off(self.config.schedule.windows.len()),
+            phases: self.phase_log.records,
             story: self.env.story,
             events,
             messages: self.env.messages,

@@ -125,6 +125,10 @@ impl AnyNode for Client {
         Vec::new()
     }
 
+    fn known_leader(&self) -> Option<NodeId> {
+        Some(self.server)
+    }
+
     fn write_state(&self, _: &mut dyn fmt::Write) -> Option<fmt::Result> {
         None
     }

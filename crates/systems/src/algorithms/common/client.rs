@@ -216,6 +216,10 @@ impl<M: ClientMessage, R: Serialize + DeserializeOwned + Clone + Debug + Send + 
         }
     }
 
+    fn known_leader(&self) -> Option<NodeId> {
+        self.leader
+    }
+
     fn write_state(&self, to: &mut dyn Write) -> Option<fmt::Result> {
         let Self { leader, seen, asked, sequence, request, since, pausing, .. } = self;
         Some(write!(to, "{:?}", (leader, seen, asked, sequence, request, since, pausing)))

@@ -94,6 +94,7 @@ impl Host<'_> {
                 recorder.carries(sent, Values::of_message(process, &frame));
                 (name, sent, recorder.context(from, span))
             }
+            None if env.needs_message_names() => (process.describe(&frame, false).0, 0, Bytes::default()),
             None => ("", 0, Bytes::default()),
         };
         env.send(Parcel { from, to, name, context, frame, sent_ns: self.now, sent });

@@ -85,6 +85,11 @@ impl World<'_> {
     /// Ends all faults permanently and restarts the nodes that are down.
     pub(super) fn heal(&mut self) {
         self.host.end_faults();
+        self.storm = None;
+        if self.config.storm.as_ref().is_some_and(|storm| storm.adds_operations) {
+            self.env.clients.drop_overdue();
+        }
+
         while let Some(id) = self.env.open.last().copied() {
             self.close(id);
         }

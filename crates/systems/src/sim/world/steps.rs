@@ -102,7 +102,14 @@ impl World<'_> {
         }
         self.env.starts_step(node);
         self.env.deck.cue(User::Node(node), self.env.now, self.host.random(node));
-        if self.host.step(&mut self.env, node, input) == Stepped::Halted {
+        let stepped = if self.storm.is_some() && self.config.cluster.role(node) == Role::Server {
+            self.step_in_storm(node, input)
+        } else {
+            self.host.step(&mut self.env, node, input)
+        };
+        self.is_start_of_nanosecond = false;
+
+        if stepped == Stepped::Halted {
             let disk = self.env.conditions.node(node).disk;
             self.crash(node, disk.failing.map(|(window, _)| window).or(disk.full));
             let by = Incarnation { node, incarnation: self.host.incarnation(node) };

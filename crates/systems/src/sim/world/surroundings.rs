@@ -44,7 +44,15 @@ impl Environment for Surroundings<'_> {
         }
     }
 
+    fn needs_message_names(&self) -> bool {
+        self.config.storm.is_some() && !self.healed
+    }
+
     fn send(&mut self, parcel: Parcel) {
+        if let Some(deferred) = &mut self.deferred {
+            return deferred.push(Deferred::Send(parcel));
+        }
+
         self.messages += 1;
         self.deck.cue(User::Link(parcel.from, parcel.to), self.now, &mut self.network.random);
         let acted = |window: WindowId| {
@@ -64,11 +72,19 @@ impl Environment for Surroundings<'_> {
     }
 
     fn set_timer(&mut self, node: NodeId, timer: Timer, number: u64, after: u64) {
+        if let Some(deferred) = &mut self.deferred {
+            return deferred.push(Deferred::Timer { node, timer, number, after });
+        }
+
         let time = self.now + self.machines[node.index()].clock.true_duration(after);
         self.queue.push(time, Happening::Timer { node, timer, number });
     }
 
     fn write(&mut self, by: Incarnation, write: NewWrite) {
+        if let Some(deferred) = &mut self.deferred {
+            return deferred.push(Deferred::Write(by, write));
+        }
+
         self.deck.cue(User::Disk(by.node), self.now, &mut self.disks);
         let takes = self.disks.between(FASTEST_WRITE, SLOWEST_WRITE);
         let (fails, strays) = (self.disks.unit(), self.disks.unit());
@@ -101,6 +117,10 @@ impl Environment for Surroundings<'_> {
 
     /// What is written while the read takes place is not part of the result.
     fn load_blob(&mut self, by: Incarnation, name: String) {
+        if let Some(deferred) = &mut self.deferred {
+            return deferred.push(Deferred::LoadBlob(by, name));
+        }
+
         let takes = self.conditions.node(by.node).disk.slow.map_or(READ, |(window, times)| {
             self.records[window].activations += 1;
             (READ as f64 * times) as u64
