@@ -110,3 +110,19 @@ fn a_report_shows_the_last_faults_before_the_violation() {
     desk.run(command).exits(1).says("earlier (-v shows all)");
     desk.run(&format!("{command} -v")).exits(1).omits("earlier (-v shows all)");
 }
+
+#[test]
+fn the_bugs_that_storms_found_in_the_algorithms_stay_fixed() {
+    for run_file in [
+        // A follower's answer to a heartbeat of an earlier term confirmed the reads of the present one.
+        include_str!("../../testdata/storms/cache-heartbeat-of-old-term.toml"),
+        // The leader of the configuration service made itself the tail, and then lost its copy in a crash.
+        include_str!("../../testdata/storms/chain-copy-not-durable.toml"),
+        // The answer to a retry had no position, so the client's next read went to a server without the write.
+        include_str!("../../testdata/storms/zab-retried-write.toml"),
+    ] {
+        let experiment = files::read_run_file(run_file, algorithms::by_id).unwrap();
+        let (_, judgement) = lab::perform(&experiment, Recording::History, Shrink::Off);
+        assert_eq!(judgement.wrong, [], "{}", experiment.system.about().entry.id);
+    }
+}

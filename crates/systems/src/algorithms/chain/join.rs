@@ -106,7 +106,7 @@ impl Server {
         let records = self.state_records();
         let barrier = self.compaction.install(records, bytes, outdated, out);
         self.writing = [(barrier, 1)].into();
-        self.saving_copy = (self.pacing == Pacing::Paced).then_some(barrier);
+        self.saving_copy = Some(barrier);
         out.note("copied", [("number", self.history.last().into()), ("epoch", epoch.into())]);
         self.settle(out);
     }

@@ -106,7 +106,7 @@ pub struct Server {
     complete: Option<u64>,
     history: History,
     join: join::Join,
-    /// The barrier of the data that a paced transfer has brought, until it is durable.
+    /// The barrier of the data that this server has copied, until it is durable.
     saving_copy: Option<Barrier>,
     pacing: Pacing,
     piece_bytes: usize,

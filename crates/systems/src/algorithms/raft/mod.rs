@@ -385,7 +385,8 @@ impl<S: StateMachine> Server<S> {
         match *message {
             Message::PreVote { .. } => self.tell(from, Message::PreVoted { term, granted: false }, out),
             Message::Vote { .. } => self.tell(from, Message::Voted { term, granted: false }, out),
-            Message::Heartbeat { round, .. } => self.tell(from, Message::Heartbeaten { term, round }, out),
+            // The sender may lead the present term too, whose rounds it counts afresh. So this confirms none of them.
+            Message::Heartbeat { .. } => self.tell(from, Message::Heartbeaten { term, round: 0 }, out),
             Message::Append { prev, .. } => {
                 self.tell(from, Message::Rejected { term, prev: prev.0, hint: 0 }, out);
             }

@@ -11,7 +11,13 @@ use crate::node::NodeId;
 impl<S: StateMachine> Server<S> {
     /// A client's write: it is proposed, unless it was executed before or there are too many uncommitted ones.
     pub(super) fn propose_command(&mut self, waiting: Waiting, request: Request<S>, out: &mut Out<'_, S>) {
-        let limits = (!self.setup.has(&mutants::NO_DEDUP), self.options.most_uncommitted);
+        let once = !self.setup.has(&mutants::NO_DEDUP);
+        // The answer to a retry needs a position too, or the client's next local read could miss its write.
+        if once && let Some(Applied::Before(result)) = self.store.known(waiting.client.0, waiting.sequence) {
+            return self.answer(waiting, result, out);
+        }
+
+        let limits = (once, self.options.most_uncommitted);
         let Phase::Leading(leading) = &mut self.phase else { return };
         let Some(command) = leading.proposals.admit(&self.store, waiting, request, limits, out) else { return };
         let counter = super::last(&self.log).counter + 1;
