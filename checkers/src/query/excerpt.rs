@@ -42,8 +42,9 @@ impl Prepared<'_> {
     fn inserts_again(&self, indices: &[u32], excerpt: &History) -> bool {
         let insertions = |history: &History, indices: &mut dyn Iterator<Item = u32>| {
             let mut counts: BTreeMap<Value, usize> = BTreeMap::new();
-            let moved = indices.filter_map(|index| self.model.moved(history, index));
-            moved.filter(|(_, is_inserted)| *is_inserted).for_each(|(it, _)| *counts.entry(it).or_default() += 1);
+            indices
+                .filter_map(|index| self.inserted(history, index))
+                .for_each(|it| *counts.entry(it).or_default() += 1);
             counts
         };
         let all = insertions(self.history, &mut indices.iter().copied());

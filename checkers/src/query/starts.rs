@@ -72,9 +72,7 @@ impl Prepared<'_> {
         let mut older = self.younger().older.get(key).cloned().unwrap_or_default();
         // An insertion that was running when the excerpt began may have come before older ones.
         let pending = indices.iter().filter(|&&index| self.history.began_before_excerpt(index));
-        older
-            .elements
-            .extend(pending.filter_map(|&index| self.model.moved(self.history, index)).map(|(element, _)| element));
+        older.elements.extend(pending.filter_map(|&index| self.inserted(self.history, index)));
         self.entry.starting_unknown(Options(&self.options), older).expect("these options were accepted")
     }
 

@@ -51,6 +51,14 @@ impl Prepared<'_> {
         self.entry.insertion().is_some() && !matches!(self.entry.family, "set" | "list")
     }
 
+    /// The element that an operation inserts, if older elements are taken to differ from it. A set may get a member again.
+    pub(super) fn inserted(&self, history: &History, index: u32) -> Option<Value> {
+        let insertion = self.entry.insertion().filter(|_| self.entry.family != "set")?;
+        let element =
+            || self.model.moved(history, index).map_or_else(|| history.operation(index).input.clone(), |it| it.0);
+        (history.function(index as usize) == insertion).then(element)
+    }
+
     /// The verdict on a collection, if the `rest` of its operations decide it. `stands` confirms a violation from the `unknown` state.
     pub(super) fn decide_younger(
         &self,

@@ -162,7 +162,7 @@ fn the_exit_code_is_that_of_the_last_line_unless_a_flag_accepts_it() {
     let requests = |run| runs().into_iter().find(|(name, _)| *name == run).unwrap().1;
     for (model, requests, code, flag) in [
         ("register", Vec::new(), 4, "--allow-empty"),
-        ("fifo-queue", requests("fifo-queue filled-before"), 3, "--inconclusive pass"),
+        ("fifo-queue", requests("fifo-queue refused-export"), 3, "--inconclusive pass"),
         ("register", requests("register stale"), 1, "--exit-zero"),
     ] {
         for (flag, code) in [("", code), (flag, 0)] {

@@ -64,7 +64,7 @@ impl ModelEntry {
         !matches!(self.id, "kafka" | "etcd")
     }
 
-    /// The model of an object in an unknown state. If it is a queue or a stack, it may hold the `older` elements.
+    /// The model of an object in an unknown state. If it is a queue, a stack or a list, it may hold the `older` elements.
     pub(crate) fn starting_unknown(
         &self,
         options: Options<'_>,
@@ -78,7 +78,7 @@ impl ModelEntry {
             }
             "multi-register" => erase(UnknownRows::Registers(MultiRegister::default())),
             "list-append" => erase(UnknownRows::Lists(ListAppend)),
-            "list" => erase(UnknownRows::List(List::default())),
+            "list" => erase(UnknownRows::List(List::default(), older.elements)),
             "fifo-queue" => erase(WithOlder { model: FifoQueue, discipline: Discipline::OldestFirst, older }),
             "stack" => erase(WithOlder { model: Stack, discipline: Discipline::NewestFirst, older }),
             "unordered-queue" => erase(WithOlder { model: UnorderedQueue, discipline: Discipline::Any, older }),

@@ -4,13 +4,13 @@ use crate::history::Value;
 use crate::models::list::Op as ListOp;
 use crate::models::values::TxnStep;
 use crate::models::{Call, List, ListAppend, Model, MultiRegister, Unsupported};
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 
 pub(super) enum UnknownRows {
     Registers(MultiRegister),
     Lists(ListAppend),
-    /// One list, outside of transactions.
-    List(List),
+    /// One list outside of transactions, and the elements that it may begin with.
+    List(List, BTreeSet<Value>),
 }
 
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
@@ -21,6 +21,12 @@ pub(super) enum Row {
 }
 
 impl UnknownRows {
+    /// For transactions, the isolation engine has found the duplicates before.
+    fn may_begin_with(&self, elements: &[Value]) -> bool {
+        let Self::List(_, older) = self else { return true };
+        elements.iter().all(|element| older.contains(element))
+    }
+
     fn changed(&self, row: Option<&Row>, value: &Value) -> Row {
         match (self, row) {
             (Self::Registers(_), _) => Row::Is(value.clone()),
@@ -42,7 +48,7 @@ impl Model for UnknownRows {
         match self {
             Self::Registers(model) => model.parse(call),
             Self::Lists(model) => model.parse(call),
-            Self::List(model) => Ok(vec![match model.parse(call)? {
+            Self::List(model, _) => Ok(vec![match model.parse(call)? {
                 ListOp::Append(element) => TxnStep::Change(Value::Nil, element),
                 ListOp::Read(seen) => {
                     TxnStep::Read(Value::Nil, seen.map(|it| if it.is_nil() { Value::list([]) } else { it }))
@@ -66,9 +72,12 @@ impl Model for UnknownRows {
                 TxnStep::Read(_, None) => {}
                 TxnStep::Read(key, Some(seen)) => {
                     let fits = match rows.insert(key.clone(), Row::Is(seen.clone())) {
-                        None => true,
+                        None => self.may_begin_with(seen.as_list().unwrap_or_default()),
                         Some(Row::Is(value)) => value == *seen,
-                        Some(Row::EndsWith(end)) => seen.as_list().is_some_and(|list| list.ends_with(&end)),
+                        Some(Row::EndsWith(end)) => seen
+                            .as_list()
+                            .and_then(|list| list.strip_suffix(&end[..]))
+                            .is_some_and(|old| self.may_begin_with(old)),
                     };
                     if !fits {
                         return;
@@ -85,7 +94,7 @@ impl Model for UnknownRows {
     }
 
     fn noun(&self) -> &'static str {
-        if let Self::List(model) = self { model.noun() } else { "state" }
+        if let Self::List(model, _) = self { model.noun() } else { "state" }
     }
 
     fn describe(&self, rows: &Self::State) -> String {
@@ -94,7 +103,7 @@ impl Model for UnknownRows {
             Row::EndsWith(end) => Value::list(end.clone()).to_string().replacen('[', "[…, ", 1),
         };
         match (self, rows.get(&Value::Nil)) {
-            (Self::List(_), Some(only)) => row(only),
+            (Self::List(..), Some(only)) => row(only),
             _ => {
                 format!("{{{}}}", Vec::from_iter(rows.iter().map(|(key, it)| format!("{key}: {}", row(it)))).join(", "))
             }
