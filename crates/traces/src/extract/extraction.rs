@@ -185,7 +185,7 @@ impl Extraction {
     fn add_within_period(&mut self, mut draft: Draft) {
         let is_pending = draft.operation.completion == Completion::Info;
         let is_early = self.scope.period.since.is_some_and(|since| draft.call < since);
-        let ret = draft.ret.filter(|_| !is_pending && !(is_early && self.may_land_late(&draft)));
+        let ret = draft.ret.filter(|_| !(is_pending || is_early && self.may_land_late(&draft)));
         match self.scope.period.place(draft.call, ret.unwrap_or(OPEN)) {
             Placement::Outside => return,
             Placement::Straddling if draft.operation.completion != Completion::Fail => {
