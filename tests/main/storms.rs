@@ -116,6 +116,8 @@ fn the_bugs_that_storms_found_in_the_algorithms_stay_fixed() {
     for run_file in [
         // A follower's answer to a heartbeat of an earlier term confirmed the reads of the present one.
         include_str!("../../testdata/storms/cache-heartbeat-of-old-term.toml"),
+        // An invariant judged the commits of a restarted server by the chain that it adopted after them.
+        include_str!("../../testdata/storms/chain-commit-at-start.toml"),
         // The leader of the configuration service made itself the tail, and then lost its copy in a crash.
         include_str!("../../testdata/storms/chain-copy-not-durable.toml"),
         // The answer to a retry had no position, so the client's next read went to a server without the write.

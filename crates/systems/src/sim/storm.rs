@@ -222,10 +222,11 @@ impl<'a> Phases<'a> {
 /// The factor for the times of a storm that starts at this step; `None` if it can't start yet.
 ///
 /// A fault must outlast the timeouts of a system to cause an election. The timers themselves don't tell how long those
-/// are, since a program may count ticks. But the first timeout shows: it is when a timer first makes a server send to another.
+/// are, since a program may count ticks. But the first timeout shows: it is when a timer first makes a server send to another,
+/// or write what it must store before that.
 fn scale(step: &Step, active_ns: u64) -> Option<u64> {
     let is_sending = step.addressee.is_some();
-    if is_sending && matches!(step.shape.input, InputType::Timer(_)) {
+    if (is_sending || step.shape.writes) && matches!(step.shape.input, InputType::Timer(_)) {
         return Some((step.time_ns.min(LATEST_START) / USUAL_TIMEOUT).max(1));
     }
 
@@ -261,6 +262,11 @@ mod tests {
         assert_eq!(scale_at(800, InputType::Timer("tick")), Some(5));
         assert_eq!(scale_at(1, InputType::Message("hello")), None);
         assert_eq!(scale_at(800, InputType::Message("write")), Some(1));
+
+        let mut storing = Step { addressee: None, ..step(800 * MILLISECOND, InputType::Timer("election")) };
+        assert_eq!(scale(&storing, 15 * SECOND), None);
+        storing.shape.writes = true;
+        assert_eq!(scale(&storing, 15 * SECOND), Some(5));
     }
 
     #[test]

@@ -37,7 +37,9 @@ impl Watch<Server> for Invariants {
             self.precedents.cite(("epoch", config.epoch));
             return broken("one-chain", format!("epoch {} has the chains {chain:?} and {config:?}", config.epoch));
         }
-        for (number, command, applied) in &server.committed {
+        for (epoch, (number, command, applied)) in &server.committed {
+            // A server that restarts commits in the chain that it has stored, and may adopt the next one in the same step.
+            let config = self.chains.get(epoch).unwrap_or(config);
             // A later chain may have a server that is still copying what was committed before.
             let lacks = |server: &NodeId| self.last.get(server).is_some_and(|last| last < number);
             let other = config.path().find(lacks).filter(|_| !self.committed.contains_key(number));

@@ -73,7 +73,8 @@ impl Server {
             let epoch = self.config.epoch;
             out.send_after(out.last_barrier(), before, Message::Acknowledge { epoch, number });
         }
-        self.committed.extend(done);
+        let epoch = self.config.epoch;
+        self.committed.extend(done.into_iter().map(|update| (epoch, update)));
     }
 
     /// After a start or a new configuration: at the end of the chain, everything is committed; elsewhere, the successor gets

@@ -126,8 +126,8 @@ pub struct Server {
     /// The number of records since the last checkpoint.
     records: u64,
     compaction: super::common::Compaction,
-    /// The updates that were committed in the last step, for the invariants.
-    committed: Vec<CommittedUpdate>,
+    /// The updates that were committed in the last step, each with the epoch of that moment, for the invariants.
+    committed: Vec<(u64, CommittedUpdate)>,
 }
 
 impl Server {
