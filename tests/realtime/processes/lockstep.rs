@@ -37,7 +37,7 @@ fn a_storm_obeys_the_options_and_is_replayed_exactly() {
 
     desk.run("simulate --replay out/run.toml --out again").exits(0);
     for file in ["history.jsonl", "traces.otlp.jsonl", "run.toml"] {
-        assert!(desk.read(&format!("out/{file}")) == desk.read(&format!("again/{file}")), "{file}");
+        assert!(desk.read(format!("out/{file}")) == desk.read(format!("again/{file}")), "{file}");
     }
 }
 
