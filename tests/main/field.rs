@@ -212,3 +212,8 @@ fn spans_of_our_own_servers() {
 fn open_questions() {
     run("doubts");
 }
+
+#[test]
+fn spellings_and_encodings_of_files() {
+    run("readers");
+}

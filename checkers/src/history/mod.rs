@@ -28,7 +28,9 @@ pub use operation::{OPEN, Operation, Status};
 #[doc(hidden)]
 pub use recording::{Loss, Period, Placement, Recording};
 pub(crate) use selection::Selected;
-pub(crate) use steps::{Action, LIST, NIL, Step, Steps, commit_version, parts, predicate_read, steps, without_commit};
+pub(crate) use steps::{
+    Action, LIST, NIL, Step, Steps, commit_version, parts, predicate_read, step_name, steps, without_commit,
+};
 pub(crate) use ties::LineOrder;
 pub use value::{Float, Value};
 

@@ -161,9 +161,15 @@ pub(crate) fn steps(operation: &Operation) -> Option<&[Value]> {
     }
 }
 
+/// The name of a step, without the colon that remains of a keyword where EDN was converted to JSON.
+#[inline]
+pub(crate) fn step_name(name: &Value) -> Option<&str> {
+    name.as_str().map(|name| name.strip_prefix(':').unwrap_or(name))
+}
+
 /// The version in a step `["commit-version", version]`.
 fn commit_step(step: &Value) -> Option<i64> {
-    step.as_pair().filter(|(name, _)| name.as_str() == Some("commit-version"))?.1.as_int()
+    step.as_pair().filter(|(name, _)| step_name(name) == Some("commit-version"))?.1.as_int()
 }
 
 /// The items of a list of steps, except a commit version at the end.
@@ -182,14 +188,14 @@ pub(crate) fn commit_version(operation: &Operation) -> Option<i64> {
 /// The predicate and the result of a step `["rp", predicate, rows]`.
 pub(crate) fn predicate_read(step: &Value) -> Option<(&Value, &Value)> {
     let [name, predicate, rest @ ..] = step.as_list()? else { return None };
-    (name.as_str() == Some("rp") && rest.len() < 2).then(|| (predicate, rest.first().unwrap_or(&Value::Nil)))
+    (step_name(name) == Some("rp") && rest.len() < 2).then(|| (predicate, rest.first().unwrap_or(&Value::Nil)))
 }
 
 /// The action, key and value of a step.
 #[inline]
 pub(crate) fn parts(step: &Value) -> Option<(Action, &Value, &Value)> {
-    let [Value::Str(name), key, rest @ ..] = step.as_list()? else { return None };
-    let action = match name.as_bytes() {
+    let [name, key, rest @ ..] = step.as_list()? else { return None };
+    let action = match step_name(name)?.as_bytes() {
         b"r" | b"read" => Action::Read,
         b"w" | b"write" | b"insert" => Action::Write,
         b"append" => Action::Append,

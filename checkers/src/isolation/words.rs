@@ -5,7 +5,7 @@ use super::levels::{Anomaly, LevelScope};
 use super::predicate::Predicate;
 use super::transactions::{NONE, Transactions};
 use crate::explain::{AnomalyName, Sentence, brief};
-use crate::history::{Action, Status, Value, commit_version, parts, predicate_read, steps};
+use crate::history::{Action, Status, Value, commit_version, parts, predicate_read, step_name, steps};
 use crate::models::store::entries;
 use crate::order::Sort;
 use crate::verdict::{Because, Conclusion, Counterexample};
@@ -223,7 +223,7 @@ pub fn transaction_words(input: &Value, status: Status, output: &Value) -> Optio
     let has_output = status == Status::Ok && !output.is_nil();
     let steps = if has_output { output } else { input }.as_list().filter(|steps| !steps.is_empty())?;
     let words = steps.iter().map(|step| match step.as_pair() {
-        Some((name, version)) if name.as_str() == Some("commit-version") => Some(format!("commit version {version}")),
+        Some((name, version)) if step_name(name) == Some("commit-version") => Some(format!("commit version {version}")),
         _ => step_words(step, has_output),
     });
 
@@ -245,7 +245,7 @@ pub(super) fn step_words(step: &Value, has_result: bool) -> Option<String> {
     Some(match action {
         Action::Read if !has_result => format!("read {}", bare(key)),
         Action::Read => format!("read {} = {}", bare(key), brief(value)),
-        Action::Write if step.as_list()?[0].as_str() == Some("delete") => format!("delete {}", bare(key)),
+        Action::Write if step_name(&step.as_list()?[0]) == Some("delete") => format!("delete {}", bare(key)),
         Action::Write => format!("write {} = {}", bare(key), brief(value)),
         Action::Append => format!("append {} to {}", brief(value), bare(key)),
     })

@@ -289,8 +289,21 @@ fn ids_of_any_spelling_are_proposed_and_an_uneven_first_row_is_named() {
 }
 
 #[test]
-fn truncated_utf_16_is_called_so() {
+fn truncated_utf_16_is_an_error_at_its_end() {
     let [mut text, ..] = as_editors_save("[traces]\ninputs = []");
     text.pop();
-    Desk::with(&[("causet.toml", text)]).run("gate").exits(2).warns("line 2, column 11: truncated or invalid UTF-16");
+    Desk::with(&[("causet.toml", text)]).run("gate").exits(2).warns("line 2, column 12: unclosed array");
+}
+
+#[test]
+fn other_encodings_get_the_advice_to_save_as_utf_8() {
+    let advice = "invalid UTF-8; save the file as UTF-8";
+    let unmarked = |text: &str| Vec::from_iter(text.encode_utf16().flat_map(u16::to_le_bytes));
+    let table = "process,f,value,call,return\na,write,1,0,5\n";
+
+    Desk::with(&[("causet.toml", unmarked("[traces]\n"))]).run("gate").exits(2).warns(&format!("byte 0: {advice}"));
+    let config = b"\xef\xbb\xbf# caf\xe9".to_vec();
+    Desk::with(&[("causet.toml", config)]).run("gate").exits(2).warns(&format!("byte 8: {advice}"));
+    Desk::with(&[("h.csv", unmarked(table))]).run("check h.csv").exits(2).warns(advice);
+    Desk::with(&[("h.csv", unmarked(table))]).run("check h.csv --input-format history-csv").exits(2).warns(advice);
 }

@@ -216,7 +216,8 @@ fn a_mapping_names_the_fields_for_every_verb() {
     let complete = format!("{mapping}failed = \"red\"\nok = \"green\"\nignore = \"db_errors\"\n");
     let files = [
         ("own.csv", OWN.to_owned()),
-        ("own.jsonl", nested.to_owned()),
+        ("own.jsonl", nested.replace(r#""hop""#, r#""app":"shop","hop""#)),
+        ("no-app.jsonl", nested.to_owned()),
         ("nested.toml", complete.replace("\"req\"", "\"at.req\"")),
         ("words.toml", mapping.to_owned()),
         ("flag.toml", format!("{mapping}ok = \"green\"\n")),
@@ -228,6 +229,7 @@ fn a_mapping_names_the_fields_for_every_verb() {
     folder.run("gate").exits(0);
     folder.run("analyze own.csv").exits(0).says_all(&["4 spans", "2 traces", "2 (50.0 %) failed"]);
     folder.run("analyze own.jsonl --config nested.toml").exits(0).says("1 span").says("(100.0 %) failed");
+    folder.run("analyze no-app.jsonl --config nested.toml").exits(3).says("no span has a value in `app`");
     folder.run("query own.csv --by service --report csv").exits(0).says("stock,2,1,");
     folder.run("diff own.csv own.csv").exits(0);
     folder.run("convert own.csv --to zipkin-json").exits(0).says("/reserve");

@@ -14,6 +14,7 @@ use http_body_util::{BodyExt, Full};
 use hyper::body::Bytes;
 use hyper::header::{ALLOW, CONTENT_TYPE, HeaderMap, HeaderName, HeaderValue, RETRY_AFTER, WWW_AUTHENTICATE};
 use hyper::{Response, StatusCode};
+use percent_encoding::{AsciiSet, CONTROLS, utf8_percent_encode};
 use prost::Message;
 use serde_json::json;
 use std::convert::Infallible;
@@ -178,13 +179,8 @@ pub(crate) fn refusal(protocol: Protocol, failure: &Failure) -> Response<Body> {
 
 /// An error without a message consists of headers only.
 fn grpc_error(status: &RpcStatus) -> Response<Body> {
-    let mut escaped = String::new();
-    for byte in status.message.bytes() {
-        match byte {
-            b' '..=b'~' if byte != b'%' => escaped.push(char::from(byte)),
-            _ => escaped.push_str(&format!("%{byte:02X}")),
-        }
-    }
+    const ESCAPED: &AsciiSet = &CONTROLS.add(b'%');
+    let escaped = utf8_percent_encode(&status.message, ESCAPED).to_string();
     let mut response = Response::new(Full::default().boxed());
     let headers = response.headers_mut();
     headers.insert(CONTENT_TYPE, Protocol::Grpc.content_type());

@@ -6,6 +6,7 @@ mod messages;
 
 use crate::Source;
 use crate::outcome::InputError;
+use crate::stream::encoding::{WRONG_ENCODING, is_utf_16_without_mark};
 use serde::de::DeserializeOwned;
 use std::fmt;
 use std::io::{self, Read};
@@ -18,8 +19,6 @@ pub enum TextFileError {
     Io(io::Error),
     Encoding { byte: usize },
 }
-
-const WRONG_ENCODING: &str = "invalid UTF-8; save the file as UTF-8";
 
 impl TextFileError {
     pub fn is_not_found(&self) -> bool {
@@ -48,31 +47,24 @@ impl fmt::Display for TextFileError {
 /// The [normalized] text of a file in UTF-8, or in the UTF-16 that PowerShell writes.
 pub fn read_text(path: &Path) -> Result<String, TextFileError> {
     let mut source = Source::open(path).map_err(TextFileError::Io)?;
-    let mut bytes = Vec::new();
+    let (start, mut bytes) = (source.offset() as usize, Vec::new());
     source.read_to_end(&mut bytes).map_err(TextFileError::Io)?;
     // The first part of such a file may well be valid, and demand less than the whole.
     if let Some((_, reason)) = source.damage() {
         return Err(TextFileError::Io(io::Error::other(reason.clone())));
     }
 
-    String::from_utf8(bytes).map(normalized).map_err(|error| {
-        let byte = error.utf8_error().valid_up_to();
-        if !source.is_utf_16 {
-            return TextFileError::Encoding { byte };
-        }
+    if is_utf_16_without_mark(&bytes) {
+        return Err(TextFileError::Encoding { byte: 0 });
+    }
 
-        // The offset is that in the converted text, so only its line and column fit the file.
-        let place = position(&String::from_utf8_lossy(error.as_bytes()), byte);
-        TextFileError::Io(io::Error::other(format!("{place}: truncated or invalid UTF-16")))
-    })
+    let text = String::from_utf8(bytes);
+    text.map(normalized).map_err(|error| TextFileError::Encoding { byte: start + error.utf8_error().valid_up_to() })
 }
 
-/// A text without a byte order mark, and with line feeds as its line endings.
+/// A text with line feeds as its line endings.
 pub fn normalized(text: String) -> String {
-    if !text.contains(['\r', '\u{feff}']) {
-        return text;
-    }
-    text.trim_start_matches('\u{feff}').replace("\r\n", "\n").replace('\r', "\n")
+    if text.contains('\r') { text.replace("\r\n", "\n").replace('\r', "\n") } else { text }
 }
 
 /// A byte offset in a text, as `line 3, column 9`.

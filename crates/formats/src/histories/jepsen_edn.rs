@@ -112,7 +112,7 @@ pub(crate) fn first_operation(head: &[u8]) -> Option<Fields> {
         let Ok(fields) = Fields::of(pairs) else { continue };
         let before = &head[..at.byte as usize];
         let line = memchr::memrchr(b'\n', before).map_or(0, |feed| feed + 1);
-        let alone = before[line..].iter().all(|byte| byte.is_ascii_whitespace() || b"[(\xef\xbb\xbf".contains(byte));
+        let alone = before[line..].iter().all(|byte| byte.is_ascii_whitespace() || b"[(".contains(byte));
         let known = fields.kind().is_ok() && (fields.process.is_some() || fields.function.is_some());
         if (alone || !forms.torn()) && (known || fields.kind().is_ok() && fields.value.is_some()) {
             return Some(fields);

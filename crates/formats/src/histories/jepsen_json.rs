@@ -5,7 +5,7 @@
 use super::events::Events;
 use super::jepsen_edn::Fields;
 use super::kind::Kind;
-use crate::stream::at::{At, BOM};
+use crate::stream::at::At;
 use crate::syntax::records::{Notation, Records};
 use crate::syntax::values::{Bad, Json};
 use crate::{Format, Reading, Source};
@@ -16,7 +16,7 @@ pub(crate) const FORMAT: Format =
     Format::history("jepsen-json", include_str!("../docs/jepsen-json.md"), recognises, read);
 
 fn recognises(head: &[u8]) -> bool {
-    let mut json = Json::new(head.strip_prefix(BOM).unwrap_or(head));
+    let mut json = Json::new(head);
     let (mut has_type, mut has_operation, mut has_other_names) = (false, false, false);
     if json.take(b'[') {
         // The first bytes may end within the first operation.

@@ -38,6 +38,7 @@ fn read(source: &mut Source, into: &mut Reading) -> io::Result<()> {
     let mut lines = Lines::new(source);
     let (mut may_continue, mut printed) = (false, Depth::default());
     let mut logger = OperationLogger::NotSeen;
+    let mut test = TestProgress::NotBegun;
     while let Some(piece) = lines.next()? {
         let (at, bytes) = match piece {
             Piece::Lines { at, bytes } => (at, bytes),
@@ -69,6 +70,7 @@ fn read(source: &mut Source, into: &mut Reading) -> io::Result<()> {
             if matches!(said, Said::Other) {
                 printed.end_in(if is_in_map { line } else { &line[openings(line).next().unwrap_or(line.len())..] });
             }
+            test = test.after(at, line, &said)?;
             // Only the last line of a file can lack its end.
             let is_cut = !bytes[(at.byte - begin) as usize + line.len()..].contains(&b'\n');
             match said {
@@ -84,6 +86,31 @@ fn read(source: &mut Source, into: &mut Reading) -> io::Result<()> {
     }
     events.finish(into);
     Ok(())
+}
+
+/// How far the test has come. The console of `--test-count` or `test-all` has several, each on a new system.
+#[derive(Clone, Copy)]
+enum TestProgress {
+    NotBegun,
+    Running,
+    Over,
+}
+
+impl TestProgress {
+    fn after(self, at: At, line: &[u8], said: &Said) -> io::Result<Self> {
+        let has = |text: &str| memchr::memmem::find(line, text.as_bytes()).is_some();
+        let is_boundary = || has("jepsen.core") && (has("Run complete") || has("Running test"));
+        let is_call = |event: &Event| event.kind == Kind::Invoke && !event.process.starts_with(':');
+        match (self, said) {
+            (Self::NotBegun, Said::Event(event)) if is_call(event) => Ok(Self::Running),
+            (Self::Running, Said::Other) if is_boundary() => Ok(Self::Over),
+            (Self::Over, Said::Event(event)) if is_call(event) => Err(io::Error::other(format!(
+                "line {}: this operation belongs to a second test; check the folders in Jepsen's store, or split the log",
+                at.line
+            ))),
+            _ => Ok(self),
+        }
+    }
 }
 
 /// Who writes the operations of a file.
@@ -429,6 +456,18 @@ mod tests {
         survives(&FORMAT, sample, true, |text| {
             text.split(|byte| *byte == b'\n').filter(|line| !line.trim_ascii().is_empty()).count()
         });
+    }
+
+    #[test]
+    fn a_second_test_is_refused() {
+        let operation = "INFO jepsen.util - 0 :invoke :read nil\nINFO jepsen.util - 0 :ok :read 1\n";
+        for boundary in ["INFO jepsen.core - Run complete, writing\n", "INFO jepsen.core - Running test:\n"] {
+            check_skips(&FORMAT, [boundary, operation, boundary].concat(), 1, &[]);
+
+            let mut source = Source::memory([operation, boundary, operation].concat());
+            let error = super::read(&mut source, &mut Reading::default()).unwrap_err();
+            assert!(error.to_string().starts_with("line 4: this operation belongs to a second test"), "{error}");
+        }
     }
 
     #[test]

@@ -7,7 +7,7 @@ use super::assemble::Assembly;
 use super::infer::is_operation;
 use super::jsonl_line::{Says, parse_line};
 use crate::options::MAX_DEPTH;
-use crate::stream::at::{At, BOM};
+use crate::stream::at::At;
 use crate::stream::filter::is_indented;
 use crate::stream::hits::HitsPage;
 use crate::stream::in_order::{self, Next, locked};
@@ -32,7 +32,7 @@ pub(crate) const FORMAT: Format = Format {
 
 fn recognises(head: &[u8]) -> bool {
     let cut = !head.ends_with(b"\n");
-    let mut lines = each_line(At::START, head.strip_prefix(BOM).unwrap_or(head)).peekable();
+    let mut lines = each_line(At::START, head).peekable();
     while let Some((_, line)) = lines.next() {
         match names_operation(line, cut && lines.peek().is_none()) {
             Some(true) => return true,
@@ -53,7 +53,7 @@ fn read(source: &mut Source, into: &mut Reading) -> io::Result<()> {
     let options = source.options().clone();
     let is_record = |record: &Value| is_operation(record) || options.mapping.describes(record);
     let head = source.peek(HEAD)?;
-    let text = head.strip_prefix(BOM).unwrap_or(&head).trim_ascii_start();
+    let text = head.trim_ascii_start();
     let (sample, inferred) = if is_plain(text) {
         // A plain line is known to be a record, whatever its other names resemble.
         let is_record = |record: &Value| field(record, "f").is_some() || is_record(record);
@@ -139,9 +139,7 @@ enum Line<'a> {
 
 /// A line that needs the mapper, with the position of its error if it has one.
 #[cold]
-fn other_line(at: At, line: &[u8], nesting: usize) -> (At, Line<'static>) {
-    // Files that were concatenated have a byte order mark each.
-    let text = line.strip_prefix(BOM).unwrap_or(line);
+fn other_line(at: At, text: &[u8], nesting: usize) -> (At, Line<'static>) {
     if is_comment(text) {
         return (at, Line::Comment);
     }

@@ -32,7 +32,8 @@ pub(crate) fn check(format: &Format, text: &str, operations: &[&str]) {
     let (history, skipped, _) = read(format, text);
     assert_eq!(skipped.first(), [], "{text}");
     assert_eq!(shown(&history), operations, "{text}");
-    assert!((format.recognises)(text.as_bytes()), "{text}");
+    let head = crate::Source::memory(text).peek(crate::HEAD).unwrap();
+    assert!((format.recognises)(&head), "{text}");
 }
 
 /// Reads a text and checks the number of operations, and the positions and reasons of the skipped parts.

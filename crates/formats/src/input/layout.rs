@@ -3,7 +3,6 @@
 //! A clean file gets no filter, so it costs nothing. A text is a log if something else precedes its first record; only then
 //! are other lines passed over. In any other file, they are damage.
 
-use crate::stream::at::BOM;
 use crate::stream::filter::{LineFilter, RecordLines, has_prefix, is_text};
 use crate::stream::lines::is_comment;
 use crate::stream::window::MAX_SEARCH_BYTES;
@@ -60,7 +59,7 @@ pub(super) fn is_plain(head: &[u8]) -> bool {
 
 /// Whether a text begins with data in brackets. In EDN, a comment or a tag may come first.
 fn begins_with_record(text: &[u8]) -> bool {
-    let text = text.strip_prefix(BOM).unwrap_or(text).trim_ascii_start();
+    let text = text.trim_ascii_start();
     match text {
         [b'{', ..] => true,
         [b'[', rest @ ..] => matches!(rest.trim_ascii_start(), [] | [b'{' | b'[' | b']' | b'#' | b';', ..]),
@@ -152,8 +151,7 @@ impl Detection<'_> {
             if before.starts_with(b"{\"") {
                 continue;
             }
-            let is_first =
-                text[..line + column].strip_prefix(BOM).unwrap_or(&text[..line + column]).trim_ascii().is_empty();
+            let is_first = text[..line + column].trim_ascii().is_empty();
             if follows_log || !is_first || filter.has_prefixes() || format.layout == Layout::PrintedRecords {
                 filter.records = Some(RecordLines::like(&rest[..length], !before.trim_ascii().is_empty()));
             }

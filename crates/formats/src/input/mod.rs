@@ -17,6 +17,7 @@ use crate::histories::etcd;
 use crate::outcome::{InputAccount, InputError, InputState, RemarkKind};
 use crate::store::ReadPosition;
 use crate::stream::archive::escaped;
+use crate::stream::encoding::is_utf_16_without_mark;
 use crate::stream::filter::LineFilter;
 pub use crate::stream::hits::HitsPage;
 use crate::stream::source::PageShape;
@@ -323,16 +324,18 @@ fn load_source(
             }
         };
     }
+    let is_utf_16 = is_utf_16_without_mark(&head);
     // Documentation and source code may quote data, so they are not searched for it.
     let rule = naming
         .path
         .filter(|_| !naming.is_named && given.is_none())
         .and_then(|path| ignore::unless_recognized(path, &head));
-    if let Some(rule) = rule.filter(|_| naming.presumed.is_none() && !layout::is_plain(&head)) {
+    if let Some(rule) = rule.filter(|_| naming.presumed.is_none() && !is_utf_16 && !layout::is_plain(&head)) {
         return Ok(InputAccount::ignored(input.path, rule).into());
     }
     let presumed = naming.presumed.map(|format| Detected { format, filter: LineFilter::default() });
-    let Some(Detected { format, filter }) = layout::detect(source, &head, given).map_err(io)?.or(presumed) else {
+    let detected = if is_utf_16 { None } else { layout::detect(source, &head, given).map_err(io)? };
+    let Some(Detected { format, filter }) = detected.or(presumed) else {
         if head.len() < HEAD && source.damage().is_none() && records::is_empty_export(&head) {
             return Ok(InputAccount { skipped: std::mem::take(&mut reading.skipped), ..input }.into());
         }

@@ -1,6 +1,7 @@
 //! The message for an input of unknown format: what it resembles, and where it departs from that.
 
 use crate::ReadOptions;
+use crate::stream::encoding::{WRONG_ENCODING, is_utf_16_without_mark};
 use crate::syntax::table::{TableForm, missing_header, uneven_first_row};
 use crate::traces::closest::closest;
 use memchr::memmem;
@@ -33,6 +34,10 @@ pub(super) fn diagnosis(head: &[u8], expects_traces: bool) -> Option<String> {
 }
 
 pub(super) fn message(head: &[u8], options: &ReadOptions) -> String {
+    if is_utf_16_without_mark(head) {
+        return WRONG_ENCODING.to_owned();
+    }
+
     let forms = [TableForm::whole_rows(&options.spans.columns), TableForm::of_history(&options.mapping)];
     if let Some(error) = forms.into_iter().find_map(|form| uneven_first_row(head, form)) {
         return error;

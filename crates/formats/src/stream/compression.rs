@@ -1,4 +1,4 @@
-//! Decodes compressed inputs and UTF-16. They are recognized by their first bytes, not by file name.
+//! Decodes compressed inputs. They are recognized by their first bytes, not by file name.
 //!
 //! Consecutive compressed members form one stream, as in `gunzip`.
 
@@ -8,7 +8,6 @@ use std::io::{self, BufRead, Chain, Cursor, Read};
 /// A stream whose first bytes were already inspected.
 type Stream = Chain<Cursor<Vec<u8>>, Box<dyn BufRead + Send>>;
 
-const BUFFER: usize = 256 * 1024;
 /// Memory limit for the dictionary of an .xz file; `xz -9` needs 64 MiB.
 const XZ_MEMORY_KB: u32 = 512 << 10;
 /// File name extensions of compressed files.
@@ -75,72 +74,6 @@ impl Read for Lz4 {
     }
 }
 
-/// The number of bytes that show whether a text is UTF-16.
-pub(crate) const UTF_16_HEAD: usize = 12;
-
-/// Converts UTF-16 to UTF-8. Invalid characters become invalid UTF-8, which the readers report.
-pub(crate) struct Utf16<R> {
-    inner: R,
-    big_endian: bool,
-    text: Cursor<Vec<u8>>,
-    /// The first half of a surrogate pair whose second half was not read yet.
-    high: Option<u16>,
-}
-
-impl<R: Read> Utf16<R> {
-    /// Decodes `inner` if it begins with a byte order mark and a plausible first character, or with six ASCII characters.
-    pub(crate) fn recognize(head: &[u8], inner: R) -> Result<Self, R> {
-        let is_ascii = |at: usize| {
-            let is_char =
-                |unit: &[u8]| unit[1 - at] == 0 && (unit[at].is_ascii_graphic() || unit[at].is_ascii_whitespace());
-            head.len() == UTF_16_HEAD && head.chunks(2).all(is_char)
-        };
-        let big_endian = match head {
-            [0xff, 0xfe, 1..=255, 0, ..] => false,
-            [0xfe, 0xff, 0, 1..=255, ..] => true,
-            _ if is_ascii(0) => false,
-            _ if is_ascii(1) => true,
-            _ => return Err(inner),
-        };
-        Ok(Self { inner, big_endian, text: Cursor::default(), high: None })
-    }
-
-    fn fill(&mut self) -> io::Result<()> {
-        let mut bytes = Vec::new();
-        (&mut self.inner).take(BUFFER as u64).read_to_end(&mut bytes)?;
-        let units = bytes.chunks_exact(2);
-        let odd = !units.remainder().is_empty();
-        let unit = |pair: &[u8]| match self.big_endian {
-            true => u16::from_be_bytes([pair[0], pair[1]]),
-            false => u16::from_le_bytes([pair[0], pair[1]]),
-        };
-        let mut units: Vec<u16> = self.high.take().into_iter().chain(units.map(unit)).collect();
-        let is_high = |unit: &mut u16| (0xd800..0xdc00).contains(unit);
-        self.high = if bytes.len() == BUFFER { units.pop_if(is_high) } else { None };
-        let mut text = Vec::with_capacity(units.len());
-        for char in char::decode_utf16(units) {
-            match char {
-                Ok(char) => text.extend_from_slice(char.encode_utf8(&mut [0; 4]).as_bytes()),
-                Err(_) => text.push(0xff),
-            }
-        }
-        if odd {
-            text.push(0xff);
-        }
-        self.text = Cursor::new(text);
-        Ok(())
-    }
-}
-
-impl<R: Read> Read for Utf16<R> {
-    fn read(&mut self, buf: &mut [u8]) -> io::Result<usize> {
-        if self.text.position() == self.text.get_ref().len() as u64 {
-            self.fill()?;
-        }
-        self.text.read(buf)
-    }
-}
-
 /// Whether these are the first bytes of a zip archive, which may have no members.
 pub(crate) fn is_zip(head: &[u8]) -> bool {
     head.starts_with(b"PK\x03\x04") || head.starts_with(b"PK\x05\x06")
@@ -179,17 +112,5 @@ mod tests {
             let (beginning, damage) = read(cut);
             assert!(words.starts_with(&beginning) && damage.is_some());
         }
-    }
-
-    #[test]
-    fn utf_16_is_text() {
-        let text = "{\"a\": \"é😀\"}\n".repeat(40_000);
-        let units = || text.encode_utf16();
-        let little = [0xff, 0xfe].into_iter().chain(units().flat_map(u16::to_le_bytes)).collect();
-        let big = [0xfe, 0xff].into_iter().chain(units().flat_map(u16::to_be_bytes)).collect();
-        assert!(read(little) == (format!("\u{feff}{text}"), None));
-        assert!(read(big) == (format!("\u{feff}{text}"), None));
-        assert!(read(units().flat_map(u16::to_le_bytes).collect()) == (text.clone(), None));
-        assert_eq!(read(b"\xff\xfea\0\0\xd8b\0c".to_vec()).0, "\u{feff}a\u{fffd}b\u{fffd}");
     }
 }

@@ -36,11 +36,15 @@ impl<R: BufRead> BufRead for Metered<R> {
 }
 
 impl Meter {
+    pub(crate) fn taken(&self) -> u64 {
+        self.taken.load(Ordering::Relaxed)
+    }
+
     /// Counts decompressed bytes.
     pub(crate) fn expand(&self, bytes: usize, limits: &InputLimits) -> Result<(), String> {
         let produced = self.produced.fetch_add(bytes as u64, Ordering::Relaxed);
         let most = limits.expansion;
-        if produced > FREE_BYTES && produced / most > self.taken.load(Ordering::Relaxed) {
+        if produced > FREE_BYTES && produced / most > self.taken() {
             return Err(format!(
                 "it expands to more than {most} times its size; --input-limit expansion=N raises the limit"
             ));

@@ -69,11 +69,7 @@ impl<'s> Lines<'s> {
         let (limits, mut searched) = (self.source.options().limits, 0_usize);
         loop {
             self.fill()?;
-            if self.at == At::START && self.buffer.starts_with(BOM) {
-                self.used = BOM.len();
-                self.drop_used();
-            }
-            let from = std::mem::replace(&mut searched, self.buffer.len()).saturating_sub(BOM.len());
+            let from = std::mem::replace(&mut searched, self.buffer.len());
             let end = match memchr::memrchr(b'\n', &self.buffer[from..]) {
                 Some(feed) => from + feed + 1,
                 None if self.ended => self.buffer.len(),
@@ -144,7 +140,8 @@ pub(crate) fn is_comment(line: &[u8]) -> bool {
     }
 }
 
-/// Each line with its position, without the line feed; skips blank lines.
+/// Each line with its position, without the line feed; skips blank lines. Where files were concatenated, a line may
+/// begin with a byte order mark, which is removed.
 pub(crate) fn each_line(at: At, bytes: &[u8]) -> impl Iterator<Item = (At, &[u8])> {
     let (mut next, mut from) = (at, 0);
     let lines = std::iter::from_fn(move || {
@@ -153,7 +150,8 @@ pub(crate) fn each_line(at: At, bytes: &[u8]) -> impl Iterator<Item = (At, &[u8]
         let (at, length) = (next, feed.map_or(rest.len(), |feed| feed + 1));
         next = At { line: at.line + u64::from(feed.is_some()), byte: at.byte + length as u64 };
         from += length;
-        Some((at, rest[..length].trim_ascii_end()))
+        let line = rest[..length].trim_ascii_end();
+        Some(line.strip_prefix(BOM).map_or((at, line), |text| (at.after(BOM), text)))
     });
     lines.filter(|(_, text)| !text.trim_ascii_start().is_empty())
 }

@@ -4,6 +4,7 @@ pub(super) mod archive;
 pub(super) mod at;
 pub(super) mod blocks;
 pub(super) mod compression;
+pub(crate) mod encoding;
 pub(super) mod filter;
 pub(super) mod guard;
 pub(super) mod hits;

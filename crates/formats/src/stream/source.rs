@@ -6,7 +6,8 @@
 
 use super::archive::{self, Content, Member, Members, Output, Refusing, ZipBytes, spawn};
 use super::at::At;
-use super::compression::{MAGIC_BYTES, Packing, UTF_16_HEAD, Utf16, decompressed, is_packed};
+use super::compression::{MAGIC_BYTES, Packing, decompressed, is_packed};
+use super::encoding::{Decoded, decoded};
 use super::filter::LineFilter;
 use super::guard::{Meter, Metered, Runs};
 use crate::ReadOptions;
@@ -64,9 +65,6 @@ pub struct Source {
     pub(crate) omitted_result: Option<crate::OmittedResult>,
     /// The bytes that a file had when it was opened: log rotation may cut it while it is read.
     size: u64,
-    /// Whether the first bytes were already checked for UTF-16.
-    is_decoded: bool,
-    pub(crate) is_utf_16: bool,
     watch: Option<Watch>,
     /// The next file of a rotated stream.
     sequel_path: Option<PathBuf>,
@@ -109,11 +107,12 @@ impl Source {
     fn unpack(&mut self, stream: Box<dyn BufRead + Send>) -> io::Result<()> {
         let (stream, packing) = decompressed(stream)?;
         let is_packed = !matches!(packing, Packing::Plain);
-        (self.compressed, self.expands, self.is_decoded) =
-            (self.compressed || is_packed, self.expands || is_packed, false);
-        match packing {
-            Packing::Zip => self.zip = Some(ZipBytes::Stream(stream)),
-            _ => self.inner = stream,
+        (self.compressed, self.expands) = (self.compressed || is_packed, self.expands || is_packed);
+        if matches!(packing, Packing::Zip) {
+            self.zip = Some(ZipBytes::Stream(stream));
+        } else {
+            let Decoded { bytes, start } = decoded(stream);
+            (self.inner, self.offset, self.taken) = (bytes, start, start);
         }
         Ok(())
     }
@@ -271,8 +270,6 @@ impl Source {
             omitted_result: None,
             partition: Default::default(),
             size: 0,
-            is_decoded: true,
-            is_utf_16: false,
             watch: None,
             sequel_path: None,
             sequel: None,
@@ -303,7 +300,6 @@ impl Source {
 
     /// Returns up to `most` of the next bytes without consuming them.
     pub fn peek(&mut self, most: usize) -> io::Result<Vec<u8>> {
-        let before = self.offset;
         // Most files are much smaller than the maximum.
         let (mut head, mut filled) = (vec![0; most.min(1 << 13)], 0);
         while filled < most {
@@ -317,7 +313,6 @@ impl Source {
         }
         head.truncate(filled);
         self.unread(&head);
-        debug_assert_eq!(self.offset, before);
         Ok(head)
     }
 
@@ -397,30 +392,7 @@ impl Source {
             let reason = members.next().and_then(Result::err);
             self.inner = Box::new(Refusing(reason.unwrap_or_else(|| "the zip archive holds several files".to_owned())));
         }
-        if !self.is_decoded {
-            self.is_decoded = true;
-            let mut head = Vec::new();
-            let error = self.inner.by_ref().take(UTF_16_HEAD as u64).read_to_end(&mut head).err();
-            let rest = Failing(error).chain(std::mem::replace(&mut self.inner, Box::new(io::empty())));
-            self.inner = match Utf16::recognize(&head, Cursor::new(head.clone()).chain(rest)) {
-                Ok(text) => {
-                    self.size = 0;
-                    self.is_utf_16 = true;
-                    Box::new(text)
-                }
-                Err(whole) => Box::new(whole),
-            };
-        }
         self.inner.read(buf)
-    }
-}
-
-/// A reader that returns an error; chained after the bytes read before the error.
-struct Failing(Option<io::Error>);
-
-impl Read for Failing {
-    fn read(&mut self, _: &mut [u8]) -> io::Result<usize> {
-        self.0.take().map_or(Ok(0), Err)
     }
 }
 
@@ -434,8 +406,8 @@ impl Source {
         // A value must not fit into one read.
         let most = buf.len().min(self.options.limits.value_bytes / 4);
         let reason = match self.read_inner(&mut buf[..most]) {
-            Ok(0) if self.taken < self.size => {
-                format!("the file was cut while it was read; {} bytes are missing", self.size - self.taken)
+            Ok(0) if self.meter.taken() < self.size => {
+                format!("the file was cut while it was read; {} bytes are missing", self.size - self.meter.taken())
             }
             Ok(length) => match self.check_limits(&buf[..length]) {
                 Ok(()) => {

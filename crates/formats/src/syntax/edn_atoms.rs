@@ -2,6 +2,7 @@
 
 use super::edn::{Parser, Stop};
 use super::values::{number, unicode_escape};
+use crate::stream::encoding::WRONG_ENCODING;
 use causet_checkers::history::Value;
 use std::borrow::Cow;
 
@@ -18,7 +19,7 @@ impl<'a> Parser<'a> {
         };
         match std::str::from_utf8(&self.bytes[start..end]) {
             Ok(text) => Ok((text, end)),
-            Err(error) => self.bad(start + error.valid_up_to(), "text that is not UTF-8"),
+            Err(error) => self.bad(start + error.valid_up_to(), WRONG_ENCODING),
         }
     }
 
@@ -90,7 +91,7 @@ impl<'a> Parser<'a> {
             }
             let piece = match std::str::from_utf8(&rest[..length]) {
                 Ok(piece) => piece,
-                Err(error) => return self.bad(at + error.valid_up_to(), "text that is not UTF-8"),
+                Err(error) => return self.bad(at + error.valid_up_to(), WRONG_ENCODING),
             };
             if text.is_empty() {
                 text = Cow::Borrowed(piece);

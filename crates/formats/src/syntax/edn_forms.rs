@@ -122,7 +122,8 @@ impl<'s> Forms<'s> {
                         return Ok(Some((at, Found::Bad(reason.into()))));
                     }
                 }
-                0xef if self.at == At::START && self.rest().starts_with(BOM) => self.advance(BOM.len()),
+                // Files that were concatenated have a byte order mark each.
+                0xef if self.rest().starts_with(BOM) => self.advance(BOM.len()),
                 _ => match tagged_sequence(self.rest()) {
                     Some(width) => {
                         if let Some(found) = self.enter(width) {

@@ -4,6 +4,7 @@
 //! the name of its class, and a word that is no number or constant is text.
 
 use super::values::{Bad, number, unicode_escape};
+use crate::stream::encoding::WRONG_ENCODING;
 use causet_checkers::history::Value;
 
 /// Printed values are shallow: Node stops at a depth of 3.
@@ -61,11 +62,11 @@ impl Literal<'_> {
     }
 
     /// The text up to one of these bytes, or to the end of the line.
-    fn until(&mut self, ends: &[u8]) -> String {
+    fn until(&mut self, ends: &[u8]) -> Result<String, Bad> {
         let rest = &self.bytes[self.at..];
         let length = rest.iter().position(|byte| ends.contains(byte) || *byte == b'\n').unwrap_or(rest.len());
         self.at += length;
-        String::from_utf8_lossy(rest[..length].trim_ascii()).into_owned()
+        String::from_utf8(rest[..length].trim_ascii().to_vec()).or_else(|_| self.bad(WRONG_ENCODING))
     }
 
     fn value(&mut self, depth: usize) -> Result<Value, Bad> {
@@ -74,7 +75,7 @@ impl Literal<'_> {
             Some(b'"' | b'\'' | b'`') => self.strings().map(|text| Value::str(&text)),
             Some(b'[') => self.items("]", |literal| literal.value(depth + 1)).map(Value::list),
             Some(b'{') => self.items("}", |literal| literal.pair(depth + 1)).map(|pairs| Value::Map(pairs.into())),
-            _ => match self.until(b",[]{}") {
+            _ => match self.until(b",[]{}")? {
                 word if word.is_empty() => self.bad("expected a value"),
                 _ if matches!(self.bytes.get(self.at), Some(b'[' | b'{')) => self.value(depth),
                 word => Ok(scalar(&word).unwrap_or_else(|| Value::str(&word))),
@@ -83,7 +84,8 @@ impl Literal<'_> {
     }
 
     fn pair(&mut self, depth: usize) -> Result<(Value, Value), Bad> {
-        let name = if matches!(self.peek(), Some(b'"' | b'\'' | b'`')) { self.strings()? } else { self.until(b":,{}") };
+        let name =
+            if matches!(self.peek(), Some(b'"' | b'\'' | b'`')) { self.strings()? } else { self.until(b":,{}")? };
         if !self.take(":") && !self.take("=>") {
             return self.bad("expected `:`");
         }
@@ -108,12 +110,12 @@ impl Literal<'_> {
         loop {
             self.string(&mut text)?;
             if self.bytes[self.at..].starts_with(b"...") {
-                self.until(b",]}");
+                self.until(b",]}")?;
             }
             let end = self.at;
             if !self.take("+") || !matches!(self.peek(), Some(b'"' | b'\'' | b'`')) {
                 self.at = end;
-                return Ok(String::from_utf8_lossy(&text).into_owned());
+                return String::from_utf8(text).or_else(|_| self.bad(WRONG_ENCODING));
             }
         }
     }

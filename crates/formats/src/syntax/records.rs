@@ -252,7 +252,7 @@ pub(crate) fn leading(head: &[u8], notation: Notation, most: usize, is_record: &
         let documents: Vec<Value> = documents.filter_map(|(_, record)| record.ok()).collect();
         documents.iter().flat_map(|document| unwrapped(document, is_record)).take(most).cloned().collect::<Vec<_>>()
     };
-    let text = head.strip_prefix(BOM).unwrap_or(head).trim_ascii_start();
+    let text = head.trim_ascii_start();
     let found = read(text);
     if found.iter().any(is_record) || head.len() < HEAD || !text.starts_with(b"{") {
         return found;

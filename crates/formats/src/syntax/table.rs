@@ -6,6 +6,7 @@ use super::records::{Found, SAMPLE};
 use super::table_text::{SPACES, TableText, with_spaces_separated};
 use crate::options::history::{ColumnSeparator, HistoryMapping};
 use crate::stream::at::{At, BOM};
+use crate::stream::encoding::WRONG_ENCODING;
 use crate::stream::lines::is_comment;
 use crate::text::dates::{DateStyle, LocalDate, serial_date};
 use crate::text::times::{instant, magnitude};
@@ -72,12 +73,19 @@ fn reader<R: Read>(text: R, separator: u8) -> csv::Reader<R> {
     ReaderBuilder::new().delimiter(separator).has_headers(false).flexible(true).trim(Trim::All).from_reader(text)
 }
 
-/// The text of a cell. What is not UTF-8 is in a legacy encoding; as Latin-1, different cells stay different.
-fn text(cell: &[u8]) -> String {
-    let text = str::from_utf8(cell).map_or_else(|_| cell.iter().map(|byte| char::from(*byte)).collect(), str::to_owned);
+/// The text of a cell; `None` if it is not UTF-8.
+fn text(cell: &[u8]) -> Option<&str> {
+    let text = str::from_utf8(cell).ok()?;
     // After a separator and a space, the quotes are part of the cell.
     let inner = text.strip_prefix('"').and_then(|rest| rest.strip_suffix('"')).filter(|inner| !inner.contains('"'));
-    inner.unwrap_or(&text).trim_matches(['\u{feff}', '\u{a0}']).to_owned()
+    Some(inner.unwrap_or(text).trim_matches('\u{a0}'))
+}
+
+/// The cells of a row; `None` if one is not UTF-8. Where files were concatenated, a row may begin with a byte order mark.
+fn cells(row: &ByteRecord) -> Option<Vec<Value>> {
+    let mut cells = row.iter();
+    let first = cells.next().map(|cell| cell.strip_prefix(BOM).unwrap_or(cell));
+    first.into_iter().chain(cells).map(|cell| text(cell).map(Value::str)).collect()
 }
 
 impl Header {
@@ -89,12 +97,12 @@ impl Header {
     /// [`Header::find`] for a table of this form.
     pub(crate) fn find_in(head: &[u8], form: TableForm<'_>, is_header: &dyn Fn(&Value) -> bool) -> Option<Self> {
         form.each_separation(head, |head, separators| {
-            let mut start = if head.starts_with(BOM) { BOM.len() } else { 0 };
-            for line in head[start..].split_inclusive(|byte| *byte == b'\n').take(MAX_TITLE_LINES) {
+            let mut start = 0;
+            for line in head.split_inclusive(|byte| *byte == b'\n').take(MAX_TITLE_LINES) {
                 let is_data = begins_with_json(line) || line.contains(&0);
                 for &separator in separators.iter().filter(|separator| !is_data && line.contains(separator)) {
                     let Some(Ok(cells)) = reader(line, separator).byte_records().next() else { continue };
-                    let names = cells.iter().map(|cell| (Value::str(&text(cell)), Value::Nil));
+                    let names = cells.iter().map(|cell| (Value::str(text(cell).unwrap_or_default()), Value::Nil));
                     if cells.iter().all(|cell| cell.len() < 100) && is_header(&Value::Map(names.collect())) {
                         return Some(Self::at(head, start, separator, form));
                     }
@@ -108,14 +116,13 @@ impl Header {
     /// The header that a mapping supplies, if the first row is data and fits its columns.
     pub(crate) fn given(head: &[u8], form: TableForm<'_>) -> Option<Self> {
         let columns = form.columns.len();
-        if columns == 0 || begins_with_json(head.strip_prefix(BOM).unwrap_or(head)) {
+        if columns == 0 || begins_with_json(head) {
             return None;
         }
 
         let header = form.each_separation(head, |head, separators| {
-            let text = head.strip_prefix(BOM).unwrap_or(head);
             separators.iter().find_map(|&separator| {
-                let table = below_title(text, separator, form);
+                let table = below_title(head, separator, form);
                 let rows = Vec::from_iter(rows_of(table, separator).take(SAMPLE));
                 let first = rows.first().filter(|_| !begins_with_json(table))?;
 
@@ -254,21 +261,19 @@ fn recurs(rows: &[ByteRecord]) -> bool {
 /// The number of columns of what seems to be a table without a header: its first row has a number, a date, or values that
 /// come again.
 pub(crate) fn headerless_width(head: &[u8], has_spaces: bool) -> Option<usize> {
-    let head = head.strip_prefix(BOM).unwrap_or(head);
     if head.contains(&0) {
         return None;
     }
 
     let form = TableForm { has_spaces, ..TableForm::default() };
-    let is_number = |cell: String| {
-        cell.parse().is_ok_and(f64::is_finite) || instant(&cell).is_some() || local_date(&cell).is_some()
-    };
+    let is_number =
+        |cell: &str| cell.parse().is_ok_and(f64::is_finite) || instant(cell).is_some() || local_date(cell).is_some();
     form.each_separation(head, |head, separators| {
         separators.iter().find_map(|&separator| {
             let table = below_title(head, separator, form);
             let rows = Vec::from_iter(rows_of(table, separator).take(SAMPLE));
             let is_table = !begins_with_json(table) && rows.iter().take(3).all(|row| row.len() >= MIN_CELLS);
-            let is_data = rows.first()?.iter().map(text).any(is_number) || recurs(&rows);
+            let is_data = rows.first()?.iter().filter_map(text).any(is_number) || recurs(&rows);
 
             let width = usual_width(&rows)?;
             (is_table && is_data && width > MIN_CELLS).then_some(width)
@@ -325,7 +330,9 @@ fn decimal_mark(text: &[u8], separator: u8) -> Option<char> {
             (mark, pattern(&format!("^-?(?:{fraction}|{groups})$")))
         })
     });
-    let shown = |cell: &[u8]| SHOWS.iter().find(|(_, shows)| shows.is_match(&self::text(cell))).map(|(mark, _)| *mark);
+    let shown = |cell: &[u8]| {
+        SHOWS.iter().find(|(_, shows)| self::text(cell).is_some_and(|cell| shows.is_match(cell))).map(|(mark, _)| *mark)
+    };
     let mut marks = BTreeSet::new();
     for row in reader(text, separator).into_byte_records().map_while(Result::ok) {
         marks.extend(row.iter().filter(|cell| cell.contains(&b',') || cell.contains(&b'.')).filter_map(shown));
@@ -352,9 +359,9 @@ fn date_style(table: &[u8], separator: u8) -> Option<DateStyle> {
 /// The rows of a table, with their cells as text. Empty cells are omitted.
 pub(crate) struct TableRows<R> {
     reader: csv::Reader<TableText<R>>,
-    /// The position of the header.
-    start: At,
     names: Vec<Value>,
+    /// The position of a header that is not UTF-8, until it is reported.
+    invalid_header: Option<At>,
     separator: u8,
     is_ragged: bool,
     row: ByteRecord,
@@ -378,16 +385,17 @@ pub(crate) fn open(
 impl<R: Read> TableRows<R> {
     /// Reads a text that begins with the header, at this position.
     pub(crate) fn new(text: R, header: &Header, start: At) -> io::Result<Self> {
-        let text = TableText::new(text, header.separator == SPACES);
+        let text = TableText::new(text, header.separator == SPACES, start);
         let (mut reader, mut row) = (reader(text, header.separator), ByteRecord::new());
         let names = match &header.given_names {
             Some(names) => names.clone(),
             None => {
                 reader.read_byte_record(&mut row)?;
-                row.iter().map(|name| Value::str(&self::text(name))).collect()
+                row.iter().map(|name| Value::str(self::text(name).unwrap_or_default())).collect()
             }
         };
-        Ok(Self { names, separator: header.separator, is_ragged: header.is_ragged, reader, start, row })
+        let invalid_header = cells(&row).is_none().then_some(start);
+        Ok(Self { names, invalid_header, separator: header.separator, is_ragged: header.is_ragged, reader, row })
     }
 
     /// A record with all columns and no values.
@@ -408,21 +416,25 @@ impl<R: Read> TableRows<R> {
 
     /// The next row; `None` at the end.
     pub(crate) fn next(&mut self) -> io::Result<Option<Found>> {
+        if let Some(at) = self.invalid_header.take() {
+            return Ok(Some((at, Err(WRONG_ENCODING.to_owned()))));
+        }
+
         let named = self.names.iter().rposition(|name| name.as_str() != Some("")).map_or(0, |last| last + 1);
         while self.reader.read_byte_record(&mut self.row)? {
-            let (line, byte) = self.row.position().map_or((1, 0), |position| (position.line(), position.byte()));
-            let at = At { line: self.start.line + line - 1, byte: self.start.byte + byte };
+            let at = self.reader.get_mut().row_start(self.row.position().map_or(0, csv::Position::byte));
             let filled = self.row.iter().rposition(|cell| !cell.is_empty()).map_or(0, |last| last + 1);
-            let cells: Vec<Value> = self.row.iter().map(|cell| Value::str(&text(cell))).collect();
+            let cells = cells(&self.row);
             // Markdown has a rule below the header, and files that were concatenated repeat the header.
             let is_rule = self.row.iter().all(|cell| cell.iter().all(|byte| b"-:+".contains(byte)));
             if is_rule && self.row.as_slice().len() > named
                 || filled == 0
-                || cells == self.names
+                || cells.as_ref() == Some(&self.names)
                 || is_comment(&self.row[0]) && self.row.len() < named
             {
                 continue;
             }
+            let Some(cells) = cells else { return Ok(Some((at, Err(WRONG_ENCODING.to_owned())))) };
             // Only a row without a line break makes the reader reach the end, and it may have been cut off.
             let may_be_short = self.is_ragged && self.row.len() >= MIN_CELLS && !self.reader.get_ref().has_ended();
             if self.row.len() < named && !may_be_short || filled > self.names.len() {
@@ -455,6 +467,33 @@ mod tests {
             header.typed(&cell).map(|value| value.to_string())
         });
         cells.map(|cell| cell.unwrap_or_else(|_| "error".to_owned())).collect::<Vec<_>>().join(" ")
+    }
+
+    /// The position of each row, and its error.
+    fn places(text: &[u8]) -> Vec<String> {
+        let header = Header::find(text, &|_| true).unwrap();
+        let mut rows = TableRows::new(text, &header, At::START).unwrap();
+        let place = |(at, row): Found| row.map_or_else(|error| format!("{at}: {error}"), |_| at.to_string());
+        std::iter::from_fn(|| rows.next().unwrap()).map(place).collect()
+    }
+
+    #[test]
+    fn a_row_is_where_its_first_cell_is() {
+        assert_eq!(
+            places(b"a,b\r\n1,2\r\n\r\n3,\"x\r\ny\"\r\n5,6"),
+            ["line 2, byte 5", "line 4, byte 12", "line 6, byte 22"]
+        );
+        assert_eq!(places(b"a,b\n\n\n1,2\n\xef\xbb\xbfa,b\n3,4\n"), ["line 4, byte 6", "line 6, byte 17"]);
+
+        let long = format!("a,b\r\n{}", "1,2\r\n".repeat(9000));
+        let expected = Vec::from_iter((1..=9000).map(|row| format!("line {}, byte {}", row + 1, 5 * row)));
+        assert!(places(long.as_bytes()) == expected);
+    }
+
+    #[test]
+    fn a_legacy_encoding_is_an_error_except_in_a_comment() {
+        assert_eq!(places(b"a,b\n# caf\xe9\n1,caf\xe9\n"), [format!("line 3, byte 11: {WRONG_ENCODING}")]);
+        assert_eq!(places(b"a,caf\xe9\n"), [format!("line 1, byte 0: {WRONG_ENCODING}")]);
     }
 
     #[test]

@@ -6,7 +6,9 @@
 //! 5   ann  cas [1, 2]  "a b"    becomes    5  ␟ann ␟cas␟[1, 2] ␟"a b"
 //! ```
 
+use crate::stream::at::At;
 use crate::stream::lines::is_comment;
+use std::collections::VecDeque;
 use std::io::{self, BufRead, BufReader, Cursor, Read};
 
 /// The separator that stands for a run of spaces: ASCII's unit separator.
@@ -17,11 +19,50 @@ pub(super) struct TableText<R> {
     /// The rest of the present line, if spaces separate the columns.
     line: Option<Cursor<Vec<u8>>>,
     has_ended: bool,
+    /// The positions of the first byte and of the next one.
+    start: At,
+    reached: At,
+    is_within_line: bool,
+    /// Where the lines begin that are not empty, from the present row on.
+    line_starts: VecDeque<At>,
 }
 
 impl<R: Read> TableText<R> {
-    pub(super) fn new(inner: R, has_spaces: bool) -> Self {
-        Self { inner: BufReader::new(inner), line: has_spaces.then(Cursor::default), has_ended: false }
+    pub(super) fn new(inner: R, has_spaces: bool, start: At) -> Self {
+        Self {
+            inner: BufReader::new(inner),
+            line: has_spaces.then(Cursor::default),
+            has_ended: false,
+            start,
+            reached: start,
+            is_within_line: false,
+            line_starts: VecDeque::new(),
+        }
+    }
+
+    /// The position of the row that the parser began to read at this offset. The parser's own position is before the empty
+    /// lines that it passes, and before the line feed of a CRLF.
+    pub(super) fn row_start(&mut self, offset: u64) -> At {
+        while self.line_starts.front().is_some_and(|at| at.byte < self.start.byte + offset) {
+            self.line_starts.pop_front();
+        }
+        self.line_starts.front().copied().unwrap_or(self.reached)
+    }
+
+    fn note_lines(&mut self, bytes: &[u8]) {
+        let mut from = 0;
+        for end in memchr::memchr2_iter(b'\n', b'\r', bytes).chain([bytes.len()]) {
+            if end > from && !self.is_within_line {
+                self.line_starts.push_back(self.reached);
+                self.is_within_line = true;
+            }
+            self.reached.byte += (end - from) as u64;
+
+            if let Some(line_break) = bytes.get(end..=end) {
+                (self.reached, self.is_within_line) = (self.reached.after(line_break), false);
+            }
+            from = end + 1;
+        }
     }
 
     /// Whether a read has found no more bytes.
@@ -44,6 +85,7 @@ impl<R: Read> Read for TableText<R> {
             }
         };
 
+        self.note_lines(&buf[..length]);
         self.has_ended = length == 0;
         Ok(length)
     }

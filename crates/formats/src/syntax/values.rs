@@ -6,6 +6,7 @@
 
 use super::json_cursor::plain_length;
 use crate::options::{MAX_DEPTH, too_deep};
+use crate::stream::encoding::WRONG_ENCODING;
 use causet_checkers::history::{Float, Value};
 use std::borrow::Cow;
 use std::char::DecodeUtf16Error;
@@ -349,7 +350,7 @@ impl<'a> Json<'a> {
                     Ok(piece) => piece,
                     Err(error) => {
                         self.at += error.valid_up_to();
-                        return self.bad("text that is not UTF-8");
+                        return self.bad(WRONG_ENCODING);
                     }
                 },
             };

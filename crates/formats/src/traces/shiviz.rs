@@ -61,7 +61,7 @@ fn read(source: &mut Source, into: &mut Reading) -> io::Result<()> {
     let given = into.log_regex.clone().and_then(|regex| compiled(DELIMITER).zip(Some(regex)));
     let (delimiter, regex) =
         given.or(found).or_else(|| default(&text[log.from..])).expect("the default regexes are ones");
-    let is_verbatim = text.as_bytes() == bytes;
+    let is_verbatim = text.as_bytes() == bytes && source.offset() == bytes.len() as u64;
     for (name, part) in executions(&log, &delimiter) {
         let events = events(&part, &regex, is_verbatim, into);
         store(&events, name, into);

@@ -6,6 +6,7 @@
 use crate::Filter;
 use base64::Engine;
 use causet_checkers::order::Sort;
+use causet_formats::edited::read_text;
 use causet_report::registry::suggest;
 use hyper::header::{AUTHORIZATION, HeaderMap, HeaderName, HeaderValue};
 use regex::Regex;
@@ -226,8 +227,8 @@ fn any_spelling(secret: &str) -> Result<Regex, String> {
 fn secret(parameter: &str, place: &str) -> Result<String, String> {
     let text = match parameter.ends_with("-env") {
         true => std::env::var(place).map_err(|_| "the environment has no such variable".to_owned())?,
-        false => std::fs::read_to_string(place).map_err(|error| format!("the file can't be read: {error}"))?,
+        false => read_text(place.as_ref()).map_err(|error| format!("the file can't be read: {error}"))?,
     };
-    let text = text.trim_start_matches('\u{feff}').trim();
+    let text = text.trim();
     if text.is_empty() { Err("it is empty".to_owned()) } else { Ok(text.to_owned()) }
 }

@@ -9,6 +9,7 @@ use crate::printable::printable;
 use crate::registry::Entry;
 use crate::{Look, Renderer, Syntax};
 use causet_checkers::order::Sort;
+use percent_encoding::{AsciiSet, NON_ALPHANUMERIC, utf8_percent_encode};
 use serde_json::{Value, json};
 
 pub(crate) const RENDERER: Renderer = Renderer::new("sarif", include_str!("../docs/sarif.md"), Syntax::Json, render);
@@ -145,14 +146,9 @@ fn uri(path: &str) -> String {
             part => parts.push(part),
         }
     }
-    let mut out = String::from(if path.starts_with('/') { "file://" } else { "" });
-    for byte in parts.join("/").bytes() {
-        match byte {
-            b'a'..=b'z' | b'A'..=b'Z' | b'0'..=b'9' | b'/' | b'-' | b'_' | b'.' | b'~' => out.push(char::from(byte)),
-            other => out.push_str(&format!("%{other:02X}")),
-        }
-    }
-    out
+    const ESCAPED: &AsciiSet = &NON_ALPHANUMERIC.remove(b'/').remove(b'-').remove(b'_').remove(b'.').remove(b'~');
+    let scheme = if path.starts_with('/') { "file://" } else { "" };
+    format!("{scheme}{}", utf8_percent_encode(&parts.join("/"), ESCAPED))
 }
 
 #[cfg(test)]

@@ -2,6 +2,7 @@
 
 use super::parts::name;
 use crate::markup::escape;
+use percent_encoding::{AsciiSet, NON_ALPHANUMERIC, utf8_percent_encode};
 
 /// The fields that all traces can be broken down by, with their labels.
 const BREAKDOWNS: [[&str; 2]; 6] = [
@@ -58,8 +59,6 @@ impl SearchForm {
 }
 
 fn encoded(text: &str) -> String {
-    let is_plain = |byte: u8| byte.is_ascii_alphanumeric() || b"-._,".contains(&byte);
-    text.bytes()
-        .map(|byte| if is_plain(byte) { char::from(byte).to_string() } else { format!("%{byte:02X}") })
-        .collect()
+    const ESCAPED: &AsciiSet = &NON_ALPHANUMERIC.remove(b'-').remove(b'.').remove(b'_').remove(b',');
+    utf8_percent_encode(text, ESCAPED).to_string()
 }

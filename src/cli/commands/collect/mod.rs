@@ -10,6 +10,7 @@ use causet_checkers::verdict::CauseKind;
 use causet_collect::{
     Addresses, ClusterConsistency, ClusterOptions, CollectOptions, Durability, Publish, Route, StoreOptions, TlsOptions,
 };
+use causet_formats::edited::read_text;
 use causet_gate::config::{FailOn, Loaded};
 use causet_gate::rules;
 use causet_pipeline::plan::Plan;
@@ -453,8 +454,7 @@ fn checks(args: &Arguments, loaded: Option<&Loaded>, plan: Option<&Plan>) -> Res
 }
 
 fn token(path: &PathBuf) -> Result<String, String> {
-    let text =
-        std::fs::read_to_string(path).map_err(|error| format!("{}: can't read the token: {error}", path.display()))?;
+    let text = read_text(path).map_err(|error| format!("{}: can't read the token: {error}", path.display()))?;
     match text.trim() {
         "" => Err(format!("{}: the token is empty", path.display())),
         token => Ok(token.to_owned()),

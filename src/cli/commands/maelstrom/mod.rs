@@ -11,6 +11,7 @@ use super::trial;
 use crate::cli::args::{Global, Reporting};
 use crate::cli::limits;
 use causet_checkers::history::Value;
+use causet_formats::edited::read_text;
 use causet_formats::json_text;
 use causet_harness::maelstrom::{LatencyDistribution, MaelstromCluster, NodeProgram, NodeWatch, Topology};
 use causet_harness::runner::workloads::{self, KeyUse, StandardWorkload};
@@ -226,9 +227,8 @@ impl Arguments {
         if let Some(count) = self.node_count {
             return Ok((0..count).map(|number| format!("n{number}")).collect());
         }
-        let read = |path: &PathBuf| {
-            std::fs::read_to_string(path).map_err(|error| format!("--nodes-file {}: {error}", path.display()))
-        };
+        let read =
+            |path: &PathBuf| read_text(path).map_err(|error| format!("--nodes-file {}: {error}", path.display()));
         let listed = self.nodes_file.as_ref().map(read).transpose()?.unwrap_or_default();
         let names = listed.split_whitespace().chain(self.nodes.iter().map(|name| name.trim()));
         match names.map(str::to_owned).collect::<Vec<_>>() {

@@ -22,7 +22,7 @@ enum Side {
 
 /// The side that begins after a marker.
 fn marker(line: &str) -> Option<Side> {
-    match line.trim_start_matches('\u{feff}').get(..7)? {
+    match line.get(..7)? {
         "<<<<<<<" => Some(Side::Ours),
         "|||||||" => Some(Side::Ancestor),
         "=======" => Some(Side::Theirs),
@@ -34,7 +34,7 @@ fn marker(line: &str) -> Option<Side> {
 /// The other lines are empty, so that all keep their numbers.
 fn lines_of(text: &str, wanted: Side) -> impl Iterator<Item = &str> {
     let mut side = Side::Both;
-    text.trim_start_matches('\u{feff}').lines().map(move |line| {
+    text.lines().map(move |line| {
         side = marker(line).unwrap_or(side);
         if marker(line).is_none() && [Side::Both, wanted].contains(&side) { line } else { "" }
     })

@@ -6,10 +6,10 @@
 
 mod write;
 
+use super::named_ids;
 use super::otlp::json_decode::{EventFields, LinkFields, ResourceFields, ScopeFields, Sink, SpanFields, StatusFields};
 use super::scalars::{base64, padded, text};
 use super::streamed::{Level, each, stream};
-use super::{named_ids, otlp};
 use crate::syntax::json::{AnyValue, At, Decode, Entries, KeyValue, List, Scalar, Seed, Text, message};
 use crate::{Format, Reading, Source, Writes};
 use serde::de::{DeserializeSeed, Deserializer, IgnoredAny, MapAccess, SeqAccess, Visitor};
@@ -53,7 +53,6 @@ fn recognises(head: &[u8]) -> bool {
 }
 
 fn read(source: &mut Source, into: &mut Reading) -> io::Result<()> {
-    otlp::json::skip_bom(source)?;
     named_ids::note(source, ["traceID", "spanID"])?;
     stream::<Document>(source, source.first_line, &["data", "spans"], into)
 }

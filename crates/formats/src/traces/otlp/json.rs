@@ -10,20 +10,12 @@
 
 use super::json_store::StoreVisitor;
 use super::json_walk::{self, Envelope};
-use crate::stream::at::BOM;
 use crate::stream::blocks::{BLOCK, Block, Blocks};
 use crate::stream::in_order;
 use crate::syntax::json_stream::{JsonStream, starts_document};
 use crate::{Reading, Source};
 use serde::de::IgnoredAny;
-use std::io::{self, Read};
-
-pub(crate) fn skip_bom(source: &mut Source) -> io::Result<()> {
-    if source.peek(BOM.len())? == BOM {
-        source.read_exact(&mut [0; 3])?;
-    }
-    Ok(())
-}
+use std::io;
 
 /// Reads documents in any layout on one thread. The source is at line `line`.
 pub(super) fn stream(source: &mut Source, line: u64, envelope: Envelope, into: &mut Reading) -> io::Result<()> {

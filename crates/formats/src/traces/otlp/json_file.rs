@@ -1,9 +1,8 @@
 //! Files of OTLP JSON: finds out how their documents are laid out.
 
 use super::frames::{self, Encoding};
-use super::json::{lines, skip_bom, stream};
+use super::json::{lines, stream};
 use super::json_walk::Envelope;
-use crate::stream::at::BOM;
 use crate::{Format, Reading, Source, Writes};
 use serde::de::IgnoredAny;
 use std::io;
@@ -16,7 +15,7 @@ pub(crate) const FORMAT: Format = Format {
 };
 
 fn recognises(head: &[u8]) -> bool {
-    let text = head.strip_prefix(BOM).unwrap_or(head).trim_ascii_start();
+    let text = head.trim_ascii_start();
     let known =
         ["\"resourceSpans\"", "\"resource_spans\"", "\"resourceLogs\"", "\"resource_logs\"", "\"resourceMetrics\""];
     let names_otlp = known.iter().any(|name| memchr::memmem::find(head, name.as_bytes()).is_some());
@@ -27,7 +26,6 @@ fn recognises(head: &[u8]) -> bool {
 }
 
 fn read(source: &mut Source, into: &mut Reading) -> io::Result<()> {
-    skip_bom(source)?;
     crate::traces::named_ids::note(source, ["traceId", "spanId"])?;
     let head = source.peek(crate::HEAD)?;
     if frames::recognise(&head).is_some() {

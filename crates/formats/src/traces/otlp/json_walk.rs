@@ -105,7 +105,7 @@ impl Field {
 impl Envelope {
     /// The envelope of a file with these first bytes.
     pub(super) fn of_file(head: &[u8]) -> Self {
-        let start = head.iter().position(|byte| !b"{[\xef\xbb\xbf \t\r\n".contains(byte)).unwrap_or(head.len());
+        let start = head.iter().position(|byte| !b"{[ \t\r\n".contains(byte)).unwrap_or(head.len());
         let Some(text) = head[start..].strip_prefix(b"\"") else { return Self::Plain };
         let fields = || text.split(|byte| *byte == b'"').map(Field::of);
         let has_scopes = |signal| fields().any(|field| matches!(field, Field::Scopes(found) if found == signal));

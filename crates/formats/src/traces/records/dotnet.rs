@@ -3,6 +3,7 @@
 use super::Draft;
 use super::span::SpanRecords;
 use crate::stream::at::At;
+use crate::stream::encoding::WRONG_ENCODING;
 use crate::stream::lines::read_lines;
 use crate::syntax::literal;
 use crate::{Format, Layout, Reading, Source};
@@ -17,9 +18,8 @@ pub(crate) const FORMAT: Format = Format {
 const FIRST: &str = "Activity.TraceId:";
 
 fn recognises(head: &[u8]) -> bool {
-    let begins_line = |at: usize| {
-        head[..at].iter().rev().take_while(|byte| **byte != b'\n').all(|byte| b" \t\xef\xbb\xbf".contains(byte))
-    };
+    let begins_line =
+        |at: usize| head[..at].iter().rev().take_while(|byte| **byte != b'\n').all(|byte| b" \t".contains(byte));
     memchr::memmem::find_iter(head, FIRST).take(10).any(begins_line)
 }
 
@@ -51,12 +51,15 @@ struct Activity {
 fn read(source: &mut Source, into: &mut Reading) -> io::Result<()> {
     let (mut spans, mut current) = (SpanRecords::of_exporter(), None::<Activity>);
     read_lines(source, into, |at, line, into| {
-        let line = String::from_utf8_lossy(line);
+        let (is_valid, line) = (str::from_utf8(line).is_ok(), String::from_utf8_lossy(line));
         let text = line.trim_start();
         let indentation = line.len() - text.len();
         let is_first = text.starts_with(FIRST);
         if let Some(activity) = current.take_if(|activity| is_first || !activity.line(text, indentation)) {
             spans.add(activity.at.into(), &activity.into_record(), None, into);
+        }
+        if !is_valid && current.is_some() {
+            into.skipped.push(at, WRONG_ENCODING);
         }
         if is_first {
             let activity = current.insert(Activity::new(at, indentation));

@@ -105,6 +105,13 @@ impl SpanMapping {
         self.roles().into_iter().filter_map(|(path, ..)| path.as_ref()).chain(flags)
     }
 
+    /// Whether every span has a value at this path. A parent or a sign of failure may well be absent from all.
+    pub(super) fn requires(&self, path: &str) -> bool {
+        let required =
+            [&self.trace_id, &self.span_id, &self.name, &self.service, &self.start, &self.end, &self.duration];
+        required.iter().any(|named| named.as_deref() == Some(path))
+    }
+
     /// If a table has some of the fields that are named here: the first that it lacks.
     pub(crate) fn slip(&self, names: &[String]) -> Option<String> {
         let has =

@@ -8,7 +8,7 @@
 use super::roles::{Found, Role, may_be_span};
 use super::values::is_raised;
 use super::{nested, vendors};
-use crate::stream::at::{At, BOM};
+use crate::stream::at::At;
 use crate::stream::hits::HitsPage;
 use crate::stream::source::PageShape;
 use crate::syntax::records::unwrapped;
@@ -119,7 +119,6 @@ impl PageShape {
 /// Whether a text is the response to a search that found nothing. Any message, flag or count in it may stand for an error or
 /// for omitted spans, so it must have none.
 pub(crate) fn is_empty_export(text: &[u8]) -> bool {
-    let text = text.strip_prefix(BOM).unwrap_or(text);
     let Some(document) = str::from_utf8(text).ok().and_then(json_value) else { return false };
 
     // Elasticsearch always adds statistics, and has its own fields for a partial result.

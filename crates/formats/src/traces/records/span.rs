@@ -57,6 +57,8 @@ pub(crate) struct SpanRecords {
     parents: ParentCandidates,
     /// The fields of the mapping that no record had yet.
     unseen: Vec<String>,
+    /// Whether a record was read by the mapping, and had one of its fields or what should contain one.
+    fits_mapping: bool,
     /// Meanwhile, the fields that had a value other than false or 0.
     seen: BTreeSet<String>,
 }
@@ -78,16 +80,16 @@ impl SpanRecords {
     pub(crate) fn of_table(source: &Source, columns: &Value, into: &mut Reading) -> Self {
         let columns = &source.partition.complete(columns);
         let mapping = &source.options().spans;
-        let has = |path: &str| field(columns, path).or_else(|| field(columns, path.split('.').next()?)).is_some();
-        for path in mapping.paths().filter(|path| !has(path)) {
+        for path in mapping.paths().filter(|path| !has_outer_field(columns, path)) {
             let similar = crate::registry::suggest(path, fields(columns).map(|(name, _)| name));
             into.skipped.push("the header", format!("[spans] names the column `{path}`, which is missing{similar}"));
         }
         let others = fields(columns).map(|(name, _)| name).filter(|name| role_of(name).is_none());
+        let is_within_cell = |path: &&String| field(columns, path).is_none() && has_outer_field(columns, path);
         Self {
             is_table: true,
             other_columns: others.map(str::to_owned).collect(),
-            unseen: Vec::new(),
+            unseen: mapping.paths().filter(is_within_cell).cloned().collect(),
             ..Self::new(source)
         }
     }
@@ -142,6 +144,8 @@ impl SpanRecords {
                 && has_usual_fields(&mapped)
         };
         let (of_vendor, declared) = (vendors::span(record).filter(|_| !is_mapped()), mapping.declared(record));
+        self.fits_mapping =
+            self.fits_mapping || of_vendor.is_none() && mapping.paths().any(|path| has_outer_field(record, path));
         let possible_parent = of_vendor.as_ref().and_then(|_| vendors::possible_parent(record));
         let Some(record) = of_vendor.map_or(Some(mapped), |span| Some(mapping.with_status(span?, record))) else {
             into.ignored.logs += 1;
@@ -156,7 +160,8 @@ impl SpanRecords {
         let typed = header.map_or_else(|| Ok(record.clone()), |header| typed(&record, header));
         let stored = typed.and_then(|typed| {
             let found = Found::of(&typed);
-            self.parents.are_named |= found.get(Role::Parent).or(found.get(Role::References)).is_some();
+            self.parents.are_named =
+                self.parents.are_named || found.get(Role::References).is_some() || !is_zero(&parent_id(&found));
             self.store(&found, (process, &declared), &mut sink).map_err(|reason| format!("span skipped: {reason}"))
         });
         match stored {
@@ -174,12 +179,13 @@ impl SpanRecords {
     /// have come without its service.
     pub(crate) fn finish(self, source: &mut Source, into: &mut Reading, is_legacy: bool) {
         let mapping = &self.mapping;
-        let applies = !mapping.has_roles() || self.unseen.len() < mapping.paths().count();
+        let applies = self.fits_mapping || !mapping.has_roles() || self.unseen.len() < mapping.paths().count();
         for path in self.unseen.iter().filter(|_| self.first.is_some() && applies) {
             // A field for errors may well be absent while all is well.
             let absent = format!("no span has a value in `{path}`, which [spans] names");
             match self.seen.iter().find(|name| name.len() >= 5 && is_similar(name, path) && !mapping.settles(name)) {
                 Some(name) => into.skipped.push("the fields", format!("{absent}; did you mean `{name}`?")),
+                None if self.fits_mapping && mapping.requires(path) => into.skipped.push("the fields", absent),
                 None => source.assume(absent),
             }
         }
@@ -399,11 +405,25 @@ fn kind(found: &Found<'_>, kind: &Value) -> Option<usize> {
     position(&KINDS).or_else(|| position(&["unspecified", "local", "entry", "exit"]))
 }
 
-/// The parent and the links. Jaeger has both among its references.
-fn relations(found: &Found<'_>, trace: &Text<'_>) -> (Text<'static>, Vec<LinkFields<'static>>) {
+/// Whether a record has the field at a path, or the field in which the path begins.
+fn has_outer_field(record: &Value, path: &str) -> bool {
+    field(record, path).or_else(|| field(record, path.split('.').next()?)).is_some()
+}
+
+/// The id in the field for the parent. That of a root is empty or zero.
+fn parent_id(found: &Found<'_>) -> Text<'static> {
     let parent = found.get(Role::Parent).filter(|parent| parent.as_str() != Some("-1") && parent.as_int() != Some(-1));
     let parent = parent.map(|parent| field(parent, "spanid").or_else(|| field(parent, "id")).unwrap_or(parent));
-    let mut parent = parent.map(|parent| id(parent, 16)).unwrap_or_default();
+    parent.map(|parent| id(parent, 16)).unwrap_or_default()
+}
+
+fn is_zero(id: &Text<'_>) -> bool {
+    id.0.iter().all(|digit| *digit == b'0')
+}
+
+/// The parent and the links. Jaeger has both among its references.
+fn relations(found: &Found<'_>, trace: &Text<'_>) -> (Text<'static>, Vec<LinkFields<'static>>) {
+    let mut parent = parent_id(found);
     let references = items(found.record, found.get(Role::References), "references");
     let mut links = Vec::new();
     for (at, link) in references.iter().chain(&items(found.record, found.get(Role::Links), "links")).enumerate() {
@@ -417,7 +437,7 @@ fn relations(found: &Found<'_>, trace: &Text<'_>) -> (Text<'static>, Vec<LinkFie
         let mut pairs = field(link, "attributes").map(attribute_pairs).unwrap_or_default();
         if at < references.len() {
             let kind = field(link, "reftype").and_then(Value::as_str).unwrap_or("CHILD_OF");
-            let is_first = parent.0.iter().all(|digit| *digit == b'0') || parent.0 == span_id.0;
+            let is_first = is_zero(&parent) || parent.0 == span_id.0;
             if kind == "CHILD_OF" && trace_id.0 == trace.0 && is_first {
                 parent = span_id;
                 continue;

@@ -10,7 +10,6 @@
 mod write;
 
 use super::jaeger::{DROPPED, KINDS, STATUS_CODES, Tags, nanoseconds, plain, times};
-use super::otlp;
 use super::otlp::json_decode::{EventFields, LinkFields, ResourceFields, Sink, SpanFields};
 use super::records::is_span;
 use super::scalars::{padded, text};
@@ -118,7 +117,6 @@ impl<'de, A: MapAccess<'de>> MapAccess<'de> for Watched<'_, A> {
 
 fn read(source: &mut Source, into: &mut Reading) -> io::Result<()> {
     let first = into.spans.len();
-    otlp::json::skip_bom(source)?;
     super::named_ids::note(source, ["traceId", "id"])?;
     stream::<Spans<0>>(source, source.first_line, &["spans"], into)?;
     part_shared(into, first);

@@ -121,7 +121,7 @@ impl DatabaseSchema {
 
 /// A script with an empty line in place of each that is no SQL: commands of the client, and the data of `COPY`.
 fn statements_of(script: &str) -> String {
-    let script = script.trim_start_matches('\u{feff}').replace("\r\n", "\n").replace('\r', "\n");
+    let script = script.replace("\r\n", "\n").replace('\r', "\n");
 
     let mut text = String::new();
     let mut is_data = false;
