@@ -22,7 +22,7 @@ use causet_report::registry::no_such;
 use causet_report::units::{ClockDifference, duration, size};
 use std::ffi::OsString;
 use std::net::{IpAddr, SocketAddr};
-use std::path::PathBuf;
+use std::path::{Path, PathBuf};
 use std::sync::Arc;
 use std::time::Duration;
 
@@ -324,7 +324,7 @@ fn collector(args: &Arguments, global: &Global, loaded: Option<&Loaded>) -> Resu
         store,
         largest_request: usize::try_from(args.max_request).unwrap_or(usize::MAX),
         memory: global.max_memory.unwrap_or(defaults.memory),
-        token: args.token_file.as_ref().map(token).transpose()?,
+        token: args.token_file.as_deref().map(token).transpose()?,
         origins: args.allow_origin.clone(),
         tls: args.tls_cert.clone().zip(args.tls_key.clone()).map(|(certificate, key)| TlsOptions {
             certificate,
@@ -453,7 +453,7 @@ fn checks(args: &Arguments, loaded: Option<&Loaded>, plan: Option<&Plan>) -> Res
     Ok(checks.collect())
 }
 
-fn token(path: &PathBuf) -> Result<String, String> {
+fn token(path: &Path) -> Result<String, String> {
     let text = read_text(path).map_err(|error| format!("{}: can't read the token: {error}", path.display()))?;
     match text.trim() {
         "" => Err(format!("{}: the token is empty", path.display())),
