@@ -52,6 +52,7 @@ pub use promises::{PromiseError, Promised, PromisedHistory};
 #[doc(hidden)]
 pub use redis::PlainHistory;
 pub use replay::Replay;
+pub(crate) use starts::EARLIER;
 #[doc(hidden)]
 pub use surroundings::{SilentInstance, Surroundings};
 pub use warnings::Caveat;

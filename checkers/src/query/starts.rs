@@ -21,7 +21,7 @@ use crate::verdict::{Because, Cause, CauseKind, Counterexample, Verdict};
 use std::collections::BTreeMap;
 use std::sync::{Arc, Mutex, MutexGuard, OnceLock, PoisonError};
 
-pub(super) const EARLIER: &str =
+pub(crate) const EARLIER: &str =
     "the first results need operations that are not recorded, which may have run before the traces began";
 const NO_UNKNOWN: &str =
     "the model has no `unknown` state, so the check assumes that the traces begin in its initial one";

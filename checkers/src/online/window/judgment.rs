@@ -8,6 +8,7 @@ use crate::history::{Loss, OPEN, Recording, Status, Value};
 use crate::online::operation::LiveOperation;
 use crate::online::reporter::Reporter;
 use crate::online::segment::{Segment, history};
+use crate::query::EARLIER;
 use std::collections::BTreeSet;
 
 /// The verdict on a segment.
@@ -36,7 +37,8 @@ impl Window {
     ) -> Judgment<R::Report> {
         let operations: Vec<&LiveOperation> = operations.collect();
         let judgment = self.run_checker(segment, &operations, &[], judging);
-        if !matches!(judgment, Judgment::Violated(..)) {
+        let needs_old_state = matches!(&judgment, Judgment::Undecided(_, Some(reason)) if reason.contains(EARLIER));
+        if !matches!(judgment, Judgment::Violated(..)) && !needs_old_state {
             return judgment;
         }
 
@@ -44,6 +46,10 @@ impl Window {
         let missing: Vec<_> = missing.into_iter().flatten().filter(|it| it.dependents.contains(&true)).collect();
         if missing.is_empty() {
             return judgment;
+        }
+        // To the checker, a write that the window lacks is one from before the traces.
+        if let Judgment::Undecided(report, reason) = judgment {
+            return Judgment::Undecided(report, reason.map(|reason| reason.replace(EARLIER, &missing[0].loss.reason)));
         }
 
         let excused = match self.run_checker(segment, &operations, &missing, judging) {
