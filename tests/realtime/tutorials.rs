@@ -167,6 +167,13 @@ fn from_a_raft_to_its_bug_and_a_regression_test() {
 
 #[test]
 #[ignore = "slow"]
+fn from_a_raft_to_the_bug_of_figure_8() {
+    skip_without!(&["python3"]);
+    follow("figure-8", |folder, command| command.assert_result(&run(&mut folder.shell(&command.line))));
+}
+
+#[test]
+#[ignore = "slow"]
 fn from_an_app_to_a_race_and_its_fix() {
     if std::env::var_os("CAUSET_PYPI").is_none() {
         return crate::public_data::skipped("a tutorial that installs packages: CAUSET_PYPI=1 runs it");
