@@ -46,6 +46,26 @@ fn a_killed_instance_may_have_written_what_nobody_recorded() {
 }
 
 #[test]
+fn each_killed_instance_may_have_added_to_its_own_counter() {
+    let counted = |id: u64, instance: &str, key: &str, start: u64, function: &str, number: i64| {
+        let role = if function == "add" { "causet.op.input" } else { "causet.op.output" };
+        let mut span = span(id, 3, start, start + 10);
+        span["attributes"] =
+            attributes(&[("causet.op.f", json!(function)), ("causet.op.key", json!(key)), (role, json!(number))]);
+        line(instance, "a", span)
+    };
+    let spans = [
+        counted(1, "first", "x", 0, "add", 1),
+        counted(2, "second", "y", 1_000, "add", 1),
+        counted(3, "steady", "y", 1_100, "read", 1),
+        counted(4, "steady", "y", 23_000, "read", 2),
+    ];
+
+    let desk = Desk::with(&[("spans.jsonl", &spans.concat())]);
+    desk.run("check spans.jsonl --model counter").exits(3).says_all(&["app/second fell silent"]);
+}
+
+#[test]
 fn silence_excuses_no_value_that_was_read_before_it() {
     run_with_read("third", 5_000).run("check spans.jsonl --model kv").exits(1);
 }

@@ -78,22 +78,7 @@ impl CustomModel {
         };
         let covered: usize = objects.iter().map(|(_, indices)| indices.len()).sum();
         assert_eq!(covered, history.len(), "every operation has a partition");
-        let (options, recorded, first_reads, starts, transactions, trials) = Default::default();
-        let (entry, model, custom) = (&ENTRY, (self.build)().into(), Some(self.clone()));
-        Prepared {
-            history,
-            query,
-            entry,
-            options,
-            model,
-            custom,
-            objects,
-            recorded,
-            first_reads,
-            starts,
-            transactions,
-            trials,
-        }
+        Prepared { custom: Some(self.clone()), ..Prepared::new(history, query, &ENTRY, (self.build)().into(), objects) }
     }
 }
 

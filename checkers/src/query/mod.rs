@@ -274,22 +274,7 @@ pub(crate) fn prepare<'a>(history: &'a History, query: &'a Query<'a>) -> Result<
         objects = store.groups(history, &objects[0].1);
         recorded.spread_doubts(&objects);
     }
-    let (first_reads, starts, transactions, trials) = Default::default();
-    let custom = None;
-    let mut prepared = Prepared {
-        history,
-        query,
-        entry,
-        options,
-        model,
-        custom,
-        objects,
-        recorded,
-        first_reads,
-        starts,
-        transactions,
-        trials,
-    };
+    let mut prepared = Prepared { options, recorded, ..Prepared::new(history, query, entry, model, objects) };
 
     let mut own = prepared.redis_models(!prepared.is_start_open());
     if prepared.starts_unknown() && prepared.has_single_values() {
@@ -301,6 +286,33 @@ pub(crate) fn prepare<'a>(history: &'a History, query: &'a Query<'a>) -> Result<
         prepared.model = Arc::new(KeyModels { shared: prepared.model, own });
     }
     Ok(prepared)
+}
+
+impl<'a> Prepared<'a> {
+    /// Without options, and before anything is known about results or starts.
+    fn new(
+        history: &'a History,
+        query: &'a Query<'a>,
+        entry: &'static ModelEntry,
+        model: Arc<dyn AnyModel>,
+        objects: Vec<Object>,
+    ) -> Self {
+        let (options, custom, recorded, first_reads, starts, transactions, trials) = Default::default();
+        Self {
+            history,
+            query,
+            entry,
+            options,
+            model,
+            custom,
+            objects,
+            recorded,
+            first_reads,
+            starts,
+            transactions,
+            trials,
+        }
+    }
 }
 
 impl Prepared<'_> {
@@ -440,22 +452,8 @@ impl Prepared<'_> {
 
     /// The same query on other objects, with another model. The operations of `history` have the same indices.
     fn variant<'v>(&'v self, history: &'v History, objects: Vec<Object>, model: Arc<dyn AnyModel>) -> Prepared<'v> {
-        let (query, entry, options, custom) = (self.query, self.entry, self.options.clone(), self.custom.clone());
-        let (recorded, first_reads, starts, transactions, trials) = Default::default();
-        Prepared {
-            history,
-            query,
-            entry,
-            options,
-            model,
-            custom,
-            objects,
-            recorded,
-            first_reads,
-            starts,
-            transactions,
-            trials,
-        }
+        let (options, custom) = (self.options.clone(), self.custom.clone());
+        Prepared { options, custom, ..Prepared::new(history, self.query, self.entry, model, objects) }
     }
 
     /// The outcome of a verdict that is not about any one key.

@@ -3,28 +3,38 @@
 use super::{Answer, Case, Excuse, Gap, SilentInstance, Surroundings, recorded_times};
 use crate::history::{Status, Value};
 use crate::models::Access;
+use crate::order::Sort;
 use crate::query::Prepared;
 use std::cell::OnceCell;
 use std::collections::BTreeMap;
 
 pub(super) struct KilledWriter<'s> {
     surroundings: &'s dyn Surroundings,
-    /// The one that fell silent first, among those that wrote.
-    writer: OnceCell<Option<SilentInstance>>,
+    /// Those that wrote, in the order in which they fell silent.
+    writers: OnceCell<Vec<SilentInstance>>,
 }
 
 impl<'s> KilledWriter<'s> {
     pub(super) fn new(surroundings: &'s dyn Surroundings) -> Self {
-        Self { surroundings, writer: OnceCell::new() }
+        Self { surroundings, writers: OnceCell::new() }
     }
 
-    fn writer(&self, check: &Prepared<'_>) -> Option<&SilentInstance> {
-        let writes = |&index: &u32| check.model.only_reads(check.history, index) == Ok(false);
-        let find = || {
-            let silent = self.surroundings.silent_instances(check.history).into_iter();
-            silent.filter(|instance| instance.operations.iter().any(writes)).min_by_key(|instance| instance.since)
-        };
-        self.writer.get_or_init(find).as_ref()
+    /// The first writer whose silence explains a counterexample, with the gap that it leaves.
+    fn culprit(&self, case: &Case<'_, '_>) -> Option<(&SilentInstance, Gap)> {
+        let Case { check, example, .. } = *case;
+        // The clients of a cache number their commands, and mark their end.
+        if check.history.is_cache_key(&example.partition) {
+            return None;
+        }
+
+        let writers = self.writers.get_or_init(|| {
+            let writes = |&index: &u32| check.model.only_reads(check.history, index) == Ok(false);
+            let mut writers = self.surroundings.silent_instances(check.history);
+            writers.retain(|instance| instance.operations.iter().any(writes));
+            writers.order_by_number(|instance| instance.since);
+            writers
+        });
+        writers.iter().find_map(|writer| Some((writer, gap_of(writer, case)?)))
     }
 }
 
@@ -34,7 +44,7 @@ impl Excuse for KilledWriter<'_> {
     }
 
     fn sentence(&self, case: &Case<'_, '_>) -> String {
-        let name = self.writer(case.check).map_or("", |writer| &writer.name);
+        let name = self.culprit(case).map_or("", |(writer, _)| &writer.name);
         format!(
             "{name} fell silent while others went on, and a later result needs a write that is not recorded; if it was \
              killed, the span of that write may be lost; `lenient` checks the rest"
@@ -42,35 +52,32 @@ impl Excuse for KilledWriter<'_> {
     }
 
     fn ask(&self, case: &Case<'_, '_>) -> Answer {
-        let Case { check, example, .. } = *case;
-        // The clients of a cache number their commands, and mark their end.
-        let writer = (!check.history.is_cache_key(&example.partition)).then(|| self.writer(check)).flatten();
-        let Some(writer) = writer else { return Answer::DoesNotApply };
-
-        // The results of a counter or a lock do not show which change they saw.
-        if example.failed_at.is_some_and(|failed| check.model.footprint(check.history, failed) == Ok(None)) {
-            let (since, until) = (case.part.since.unwrap_or(i64::MIN), case.end(recorded_times));
-            let is_own = |index: &u32| writer.operations.binary_search(index).is_ok();
-            let is_affected = since <= writer.until && writer.since <= until;
-            return match is_affected && check.operations_on(&example.partition).iter().any(is_own) {
-                true => Answer::Explains(Gap { from: writer.since, until: writer.until }),
-                false => Answer::DoesNotApply,
-            };
-        }
-
-        let mut lost = unwritten(check, check.operations_on(&example.partition));
-        lost.retain(|_, first_read| *first_read >= writer.since);
-
-        // Until a read shows the value, it may be why a condition fails.
-        let gap = case.own_gap();
-        let may_be_hidden = lost.values().any(|first_read| gap.from >= writer.since && gap.until < *first_read);
-        let is_unclear = |index: u32| may_be_hidden && accesses(check, index).0.is_empty();
-        let is_seen = |index: u32| accesses(check, index).0.iter().any(|seen| lost.contains_key(seen));
-        match case.results().any(is_seen) || example.failed_at.is_some_and(is_unclear) {
-            true => Answer::Explains(gap),
-            false => Answer::DoesNotApply,
-        }
+        self.culprit(case).map_or(Answer::DoesNotApply, |(_, gap)| Answer::Explains(gap))
     }
+}
+
+/// The gap that a writer leaves, if its lost spans may explain a counterexample.
+fn gap_of(writer: &SilentInstance, case: &Case<'_, '_>) -> Option<Gap> {
+    let Case { check, example, .. } = *case;
+
+    // The results of a counter or a lock do not show which change they saw.
+    if example.failed_at.is_some_and(|failed| check.model.footprint(check.history, failed) == Ok(None)) {
+        let (since, until) = (case.part.since.unwrap_or(i64::MIN), case.end(recorded_times));
+        let is_own = |index: &u32| writer.operations.binary_search(index).is_ok();
+        let is_affected = since <= writer.until && writer.since <= until;
+        let is_used = check.operations_on(&example.partition).iter().any(is_own);
+        return (is_affected && is_used).then_some(Gap { from: writer.since, until: writer.until });
+    }
+
+    let mut lost = unwritten(check, check.operations_on(&example.partition));
+    lost.retain(|_, first_read| *first_read >= writer.since);
+
+    // Until a read shows the value, it may be why a condition fails.
+    let gap = case.own_gap();
+    let may_be_hidden = lost.values().any(|first_read| gap.from >= writer.since && gap.until < *first_read);
+    let is_unclear = |index: u32| may_be_hidden && accesses(check, index).0.is_empty();
+    let is_seen = |index: u32| accesses(check, index).0.iter().any(|seen| lost.contains_key(seen));
+    (case.results().any(is_seen) || example.failed_at.is_some_and(is_unclear)).then_some(gap)
 }
 
 /// A place and its value.
