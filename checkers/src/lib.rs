@@ -43,6 +43,7 @@ pub mod properties;
 mod query;
 pub mod recorder;
 mod search;
+mod shorten;
 mod specification;
 mod suggest;
 pub mod verdict;
@@ -57,6 +58,8 @@ pub use query::{
     Caveat, PlainHistory, PromiseError, Promised, PromisedHistory, SilentInstance, Surroundings, names, separate_starts,
 };
 pub use query::{ClockBounds, Clocks, CustomModel, HappensBefore, Prepared, Query, QueryError, Replay};
+#[doc(hidden)]
+pub use shorten::{beginning, shorten};
 pub use suggest::{no_such, suggest};
 pub use verdict::Outcome;
 

@@ -5,10 +5,10 @@
 
 use super::job::variable;
 use std::collections::BTreeSet;
-use std::hash::{BuildHasher, RandomState};
 use std::path::PathBuf;
 use std::process::Command;
 use std::{fs, io};
+use tempfile::TempDir;
 
 struct Embedded {
     path: &'static str,
@@ -48,18 +48,15 @@ const NODE: &[Embedded] = embedded!("node/" => "node_modules/causet/":
 
 /// A temporary folder with the recorders and their output. Inside the project, its linters and coverage would see them.
 pub(super) struct RecorderFolder {
-    folder: PathBuf,
+    folder: TempDir,
 }
 
 impl RecorderFolder {
     pub(super) fn install() -> io::Result<Self> {
-        let name = format!("causet-recorder-{:016x}", RandomState::new().hash_one(std::process::id()));
-        let folder = std::path::absolute(std::env::temp_dir().join(name))?;
-        fs::create_dir(&folder)?;
-        let recorder = Self { folder };
+        let recorder = Self { folder: TempDir::with_prefix("causet-recorder-")? };
 
         for Embedded { path, text } in [PYTHON_START, PYTHON, AGENT, NODE].into_iter().flatten() {
-            let path = recorder.folder.join(path);
+            let path = recorder.folder.path().join(path);
             path.parent().map_or(Ok(()), fs::create_dir_all)?;
             fs::write(path, text)?;
         }
@@ -76,7 +73,7 @@ impl RecorderFolder {
         command.env("CAUSET_RECORDER_DIR", self.output());
         command.env("CAUSET_RECORDER_ROOT", std::env::current_dir()?);
 
-        let mut paths = vec![self.folder.join("python")];
+        let mut paths = vec![self.folder.path().join("python")];
         paths.extend(variable("PYTHONPATH").iter().flat_map(std::env::split_paths));
         command.env("PYTHONPATH", std::env::join_paths(paths).map_err(io::Error::other)?);
         // The order of a set can change how often a statement runs.
@@ -87,7 +84,7 @@ impl RecorderFolder {
     /// Needs the variables for Python too.
     #[cfg(feature = "collect")]
     pub(super) fn load_into_node(&self, command: &mut Command) -> io::Result<()> {
-        let package = self.folder.join("node_modules/causet");
+        let package = self.folder.path().join("node_modules/causet");
         let script = package.join("tap/register.js").display().to_string();
         let option = format!("--require \"{}\"", script.replace('\\', "\\\\").replace('"', "\\\""));
         let options = format!("{option} {}", variable("NODE_OPTIONS").unwrap_or_default());
@@ -98,7 +95,7 @@ impl RecorderFolder {
     }
 
     pub(super) fn output(&self) -> PathBuf {
-        self.folder.join("output")
+        self.folder.path().join("output")
     }
 
     pub(super) fn files(&self, extension: &str) -> io::Result<BTreeSet<PathBuf>> {
@@ -129,10 +126,4 @@ fn add_node_launcher(package: &std::path::Path, option: &str, command: &mut Comm
     command.env("PATH", std::env::join_paths(folders).map_err(io::Error::other)?);
     command.env("CAUSET_RECORDER_OPTION", option);
     Ok(())
-}
-
-impl Drop for RecorderFolder {
-    fn drop(&mut self) {
-        let _ = fs::remove_dir_all(&self.folder);
-    }
 }

@@ -83,12 +83,9 @@ pub(crate) fn brief(value: &Value) -> String {
 }
 
 /// Shortens a text to the length of a line.
-pub(crate) fn shorten(text: String) -> String {
+pub(crate) fn shorten(text: impl AsRef<str>) -> String {
     const LONGEST: usize = 80;
-    match text.chars().count() > LONGEST {
-        true => text.chars().take(LONGEST - 1).chain(['…']).collect(),
-        false => text,
-    }
+    crate::shorten::shorten(text.as_ref(), LONGEST)
 }
 
 /// A counterexample as text: the conclusion, the explanation and the timeline.

@@ -2,6 +2,7 @@
 
 use causet_traces::statements::SlotValue;
 pub(crate) use causet_traces::transactions::digest;
+use jiff::fmt::temporal::Pieces;
 use std::cmp::Ordering;
 
 #[derive(Clone, Debug)]
@@ -84,20 +85,16 @@ impl Scalar {
 
     /// A date of ISO 8601 with an optional time. One application is taken to write one offset.
     fn time(text: &str) -> Option<Self> {
-        const DIGITS: usize = "YYYYMMDDhhmmssffffff".len();
-        let (date, time) = text.split_at_checked("YYYY-MM-DD".len())?;
-        let is_date = date
-            .bytes()
-            .enumerate()
-            .all(|(at, byte)| if at == 4 || at == 7 { byte == b'-' } else { byte.is_ascii_digit() });
-        let is_time = time.is_empty()
-            || time.get(3..4) == Some(":") && time.bytes().all(|byte| b"0123456789 T:.+-Z".contains(&byte));
-        if !is_date || !is_time {
+        // Without hyphens, it may be a code.
+        if text.as_bytes().get(4) != Some(&b'-') {
             return None;
         }
 
-        let digits = date.chars().chain(time.split(['+', '-']).next()?.chars()).filter(char::is_ascii_digit);
-        let digits: String = digits.chain(std::iter::repeat('0')).take(DIGITS).collect();
+        // Sequelize and Ruby write a space before the offset.
+        let local = text.rsplit_once(' ').filter(|(_, offset)| offset.starts_with(['+', '-', 'Z']));
+        let pieces = Pieces::parse(local.map_or(text, |(local, _)| local)).ok()?;
+        let time = pieces.date().to_datetime(pieces.time().unwrap_or_default());
+        let digits = format!("{}{:06}", time.strftime("%Y%m%d%H%M%S"), time.subsec_nanosecond() / 1000);
         Some(Self { folded: digest(&digits), case: 0, kind: Kind::Time, rank: digits.parse().ok()? })
     }
 

@@ -15,7 +15,7 @@ pub const SCHEMA_VERSION: &str = "1";
 /// version 2.
 #[derive(Serialize, JsonSchema)]
 #[schemars(title = "Causet report")]
-struct Document<'a> {
+struct Document {
     schema_version: &'static str,
     tool: Tool,
     /// The verdict of the run; null if nothing was judged, such as traces without `--fail-on`.
@@ -27,7 +27,8 @@ struct Document<'a> {
     /// The same for each judge.
     coverage: Vec<Coverage>,
     #[serde(flatten)]
-    report: Cow<'a, Report>,
+    #[schemars(with = "Report")]
+    report: serde_json::Value,
 }
 
 #[derive(Serialize, JsonSchema)]
@@ -37,7 +38,7 @@ struct Tool {
 }
 
 /// The report with its version and verdict. Both are ignored when it is read back as a [`Report`].
-pub(super) fn document(report: &Report) -> impl Serialize + '_ {
+pub(super) fn document(report: &Report) -> impl Serialize {
     let tool = Tool { name: "causet", version: env!("CARGO_PKG_VERSION") };
     let ruling = report.ruling();
     Document {
@@ -47,7 +48,7 @@ pub(super) fn document(report: &Report) -> impl Serialize + '_ {
         headline: headline(report),
         ground: ruling.ground(),
         coverage: ruling.coverage().to_vec(),
-        report: published(report),
+        report: published(report).to_json(),
     }
 }
 
@@ -68,7 +69,7 @@ fn published(report: &Report) -> Cow<'_, Report> {
 /// The JSON Schema of the report.
 pub fn schema() -> String {
     let settings = SchemaSettings::draft2020_12().for_serialize();
-    let schema = settings.into_generator().into_root_schema_for::<Document<'_>>();
+    let schema = settings.into_generator().into_root_schema_for::<Document>();
     format!("{:#}\n", schema.as_value())
 }
 

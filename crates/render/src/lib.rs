@@ -11,6 +11,7 @@ extern crate causet_report;
 mod cases;
 mod changes;
 mod ci;
+mod columns;
 mod course;
 mod csv;
 mod filtered;
@@ -141,7 +142,7 @@ impl Look {
 /// An explanation as in the text report, without colors.
 pub fn explanation(why: &crate::outcome::Why, look: &Look) -> String {
     let mut out = String::new();
-    text::why::text(&mut out, &printable::printable(why), None, look);
+    text::why::text(&mut out, &printable::printable_why(why), None, look);
     anstream::adapter::strip_str(&out).to_string()
 }
 

@@ -1,6 +1,7 @@
 //! Escaping for XML and HTML.
 
 use super::printable::is_wild;
+pub(super) use causet_checkers::shorten;
 
 /// Escapes markup, and replaces characters that XML does not allow.
 pub(crate) fn escape(text: &str) -> String {
@@ -19,24 +20,6 @@ pub(crate) fn escape(text: &str) -> String {
         }
     }
     out
-}
-
-/// Shortens a text to this many characters.
-pub(super) fn shorten(text: &str, most: usize) -> String {
-    if text.chars().count() <= most {
-        return text.to_owned();
-    }
-    text.chars().take(most.saturating_sub(1)).chain(['…']).collect()
-}
-
-/// Shortens a name in its middle, since similar names often differ only at one end.
-pub(super) fn shortened(name: &str, width: usize) -> String {
-    let length = name.chars().count();
-    if length <= width {
-        return name.to_owned();
-    }
-    let (head, tail) = ((width - 1) / 2, width - 1 - (width - 1) / 2);
-    name.chars().take(head).chain(['…']).chain(name.chars().skip(length - tail)).collect()
 }
 
 #[cfg(test)]

@@ -1,8 +1,7 @@
 //! Makes names and messages from the input safe for a terminal: replaces characters that would break the layout,
 //! reverse the text direction, or control the terminal.
 
-use serde::Serialize;
-use serde::de::DeserializeOwned;
+use causet_report::outcome::{Report, Why};
 use serde_json::Value;
 use std::borrow::Cow;
 
@@ -42,19 +41,12 @@ pub fn tame(text: &mut String) -> bool {
 }
 
 /// The report with all its texts made safe. It works on the serialized report, so that it covers every field.
-pub(super) fn printable<R: Clone + Serialize + DeserializeOwned>(report: &R) -> Cow<'_, R> {
-    // JSON escapes control characters, so that most reports need no second look.
-    let text = serde_json::to_string(report).expect("a report is plain data");
-    let escapes_control = ["\\b", "\\f", "\\n", "\\r", "\\t", "\\u"].iter().any(|escape| text.contains(escape));
-    if !escapes_control && !text.contains(is_wild) {
-        return Cow::Borrowed(report);
-    }
-    let mut value = serde_json::to_value(report).expect("a report is plain data");
-    if tame_all(&mut value) {
-        Cow::Owned(serde_json::from_value(value).expect("what was written can be read"))
-    } else {
-        Cow::Borrowed(report)
-    }
+pub(super) fn printable(report: &Report) -> Cow<'_, Report> {
+    report.with_edited_texts(&tame_all).map_or(Cow::Borrowed(report), Cow::Owned)
+}
+
+pub(super) fn printable_why(why: &Why) -> Cow<'_, Why> {
+    why.with_edited_texts(&tame_all).map_or(Cow::Borrowed(why), Cow::Owned)
 }
 
 fn tame_all(value: &mut Value) -> bool {
@@ -64,12 +56,14 @@ fn tame_all(value: &mut Value) -> bool {
         Value::Array(items) => items.iter_mut().fold(false, |wild, item| tame_all(item) | wild),
         Value::Object(fields) => {
             // The values of operations can be maps, whose keys come from the input too.
-            let mut wild = false;
-            for (mut name, mut field) in std::mem::take(fields) {
-                wild |= tame(&mut name) | tame_all(&mut field);
-                fields.insert(name, field);
+            let has_wild_name = fields.keys().any(|name| name.contains(is_wild));
+            if has_wild_name {
+                for (mut name, field) in std::mem::take(fields) {
+                    tame(&mut name);
+                    fields.insert(name, field);
+                }
             }
-            wild
+            fields.values_mut().fold(has_wild_name, |wild, field| tame_all(field) | wild)
         }
         _ => false,
     }

@@ -1,6 +1,6 @@
 //! A race in plain lines, for the terminal and the formats for CI.
 
-use super::markup::shortened;
+use super::columns::shortened;
 use crate::numbers::counted;
 use crate::outcome::{Certainty, ExcuseKind, Race, RaceExample, RaceStep, Report};
 use std::collections::{BTreeMap, BTreeSet};

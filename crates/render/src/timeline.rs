@@ -6,6 +6,7 @@
 use super::markup::shorten;
 use crate::numbers::time_of_event;
 use crate::outcome::{OperationStatus, Place, Position, ViolatingOperation, Violation};
+use causet_checkers::beginning;
 use std::collections::{BTreeMap, BTreeSet};
 
 /// With more operations, neither a timeline nor a list is readable.
@@ -45,7 +46,7 @@ pub(crate) fn timeline(example: &Violation, width: usize) -> String {
             line.extend(std::iter::repeat_n(' ', from - used));
             line.push_str(&bar);
         }
-        let short: String = name.chars().take(longest_name).collect();
+        let short = beginning(name, longest_name);
         out.push_str(&format!("  {short:<name_width$}  {line}\n"));
         for (from, bar) in rest {
             out.push_str(&format!("  {:<name_width$}  {}{bar}\n", "", " ".repeat(from)));

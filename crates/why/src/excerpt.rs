@@ -5,6 +5,7 @@ use super::clues::Clues;
 use super::execution::EventId;
 use super::place::{Ending, Place};
 use crate::outcome::{FaultWindow, RunExcerpt};
+use causet_checkers::beginning;
 use causet_execution::excerpt::{draw, with_partners};
 use std::collections::BTreeMap;
 
@@ -41,7 +42,7 @@ pub(super) fn cut(
     let places = with_partners(execution, wanted);
     let chosen = Vec::from_iter(places.keys().copied());
 
-    let shown = |name: &str| clues.privacy.text(name).chars().take(MAX_LABEL_CHARS).collect::<String>();
+    let shown = |name: &str| beginning(&clues.privacy.text(name), MAX_LABEL_CHARS).to_owned();
     let mut excerpt = draw(execution, &places, labels, shown);
     if let Some((tracker, trail)) = clues.tracker.as_ref().zip(ending.trail(clues)) {
         let value = short(&trail.written.value);

@@ -21,6 +21,13 @@ fn project() -> Desk {
 }
 
 #[test]
+fn a_schema_must_be_utf_8() {
+    let project = project();
+    std::fs::write(project.join("latin.sql"), b"CREATE TABLE caf\xe9 (id int PRIMARY KEY);").unwrap();
+    project.run("races serial --predict --schema latin.sql").exits(2).says("byte 16").says("save the file as UTF-8");
+}
+
+#[test]
 fn certainty_decides_the_exit_code() {
     let project = project();
     project.run("races observed").exits(1).says("lost update on accounts.balance");

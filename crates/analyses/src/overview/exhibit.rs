@@ -9,6 +9,7 @@ use crate::outcome::{Answer, CallChange, ExceptionGroup, Exhibits, Glance, Pairs
 use crate::private::Privacy;
 use crate::store::{Any, Rows, SpanStore, StoredSpan};
 use causet_checkers::order::Sort;
+use causet_checkers::shorten;
 use causet_traces::conditions::ExceptionField;
 use std::cmp::Reverse;
 use std::collections::{BTreeMap, BTreeSet};
@@ -355,5 +356,5 @@ fn missing(number: usize, what: &str) -> Option<String> {
 }
 
 fn cut(text: &str) -> String {
-    text.char_indices().nth(TEXT).map_or_else(|| text.to_owned(), |(end, _)| format!("{}…", &text[..end]))
+    shorten(text, TEXT + 1)
 }

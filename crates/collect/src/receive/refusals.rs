@@ -2,6 +2,7 @@
 
 use crate::counters::Counters;
 use crate::refusal::Failure;
+use causet_checkers::beginning;
 use causet_pipeline::Context;
 use std::collections::BTreeMap;
 use std::net::SocketAddr;
@@ -40,7 +41,7 @@ impl Refusals {
 
     /// Logs a line, unless one of this kind was logged within the period.
     pub(crate) fn log(&self, kind: &'static str, line: &str) {
-        let line = line.chars().take(MAX_CHARACTERS).map(|char| if char.is_control() { ' ' } else { char }).collect();
+        let line = beginning(line, MAX_CHARACTERS).replace(char::is_control, " ");
         let mut kinds = self.kinds.lock().unwrap_or_else(PoisonError::into_inner);
         if let Some(recent) = kinds.get_mut(kind) {
             recent.omitted += 1;

@@ -174,9 +174,5 @@ pub(super) fn is_error(mapping: &HistoryMapping, value: &Value) -> bool {
 
 /// The beginning of a value, for a message.
 pub(super) fn brief(value: &Value) -> String {
-    let text = value.to_string();
-    match text.char_indices().nth(60) {
-        Some((end, _)) => format!("{}…", &text[..end]),
-        None => text,
-    }
+    causet_checkers::shorten(&value.to_string(), 61)
 }

@@ -45,7 +45,7 @@ fn recognises(head: &[u8]) -> bool {
 
 /// Whether a text begins with such records in JSON.
 pub(crate) fn has_records(head: &[u8], is_record: &dyn Fn(&Value) -> bool) -> bool {
-    let begins = head.trim_ascii_start().first().is_some_and(|byte| b"{[\xef".contains(byte));
+    let begins = crate::stream::lines::begins_with_bracket(head);
     begins && records::leading(head, Notation::Json, 3, is_record).iter().any(is_record)
 }
 

@@ -23,15 +23,9 @@ struct Spool {
 impl Spool {
     #[cfg(target_os = "linux")]
     fn create() -> Option<Self> {
-        use std::hash::{BuildHasher, RandomState};
         use std::os::fd::AsRawFd;
-        use std::os::unix::fs::OpenOptionsExt;
 
-        let name =
-            std::env::temp_dir().join(format!("causet-input-{:x}", RandomState::new().hash_one(std::process::id())));
-        let file = File::options().write(true).create_new(true).mode(0o600).open(&name).ok()?;
-        std::fs::remove_file(name).ok()?;
-
+        let file = tempfile::NamedTempFile::with_prefix("causet-input-").ok()?.into_file();
         let path = PathBuf::from(format!("/proc/self/fd/{}", file.as_raw_fd()));
         File::open(&path).is_ok().then_some(Self { file, path, is_whole: false })
     }

@@ -5,6 +5,7 @@
 
 use super::at::BOM;
 use crate::text::brackets::{Depth, openings};
+use causet_checkers::beginning;
 use memchr::memmem;
 use regex::bytes::Regex;
 use std::borrow::Cow;
@@ -143,7 +144,7 @@ impl LineFilter {
         }
         let kept = self.records.as_mut().map_or(Some(&*text), |records| records.data(&text));
         if kept.is_none() {
-            let shown = || String::from_utf8_lossy(text.trim_ascii()).chars().take(60).collect();
+            let shown = || beginning(&String::from_utf8_lossy(text.trim_ascii()), 60).to_owned();
             self.dropped.0 += 1;
             self.dropped.1.get_or_insert_with(|| (self.lines, shown()));
         }

@@ -140,6 +140,11 @@ pub(crate) fn is_comment(line: &[u8]) -> bool {
     }
 }
 
+/// Whether the first line that is not blank begins like a JSON object or array.
+pub(crate) fn begins_with_bracket(head: &[u8]) -> bool {
+    each_line(At::START, head).next().is_some_and(|(_, line)| matches!(line.trim_ascii_start(), [b'{' | b'[', ..]))
+}
+
 /// Each line with its position, without the line feed; skips blank lines. Where files were concatenated, a line may
 /// begin with a byte order mark, which is removed.
 pub(crate) fn each_line(at: At, bytes: &[u8]) -> impl Iterator<Item = (At, &[u8])> {

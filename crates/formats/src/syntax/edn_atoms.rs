@@ -151,7 +151,7 @@ fn is_name(name: &[u8]) -> bool {
 }
 
 fn brief(text: &str) -> String {
-    text.chars().take(40).collect()
+    causet_checkers::beginning(text, 40).to_owned()
 }
 
 /// Parses EDN numbers and Clojure ratios.

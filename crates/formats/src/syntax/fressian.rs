@@ -55,6 +55,7 @@ pub(crate) struct Objects<'a> {
 type Read<T> = Result<T, &'static str>;
 
 const CUT_OFF: &str = "the file ends in the middle of an object";
+const NOT_UNICODE: &str = "a string that is not Unicode";
 
 impl<'a> Objects<'a> {
     pub(crate) fn new(bytes: &'a [u8]) -> Self {
@@ -149,7 +150,8 @@ impl<'a> Objects<'a> {
             match code {
                 0xd8 | 0xe2 => code = self.take(1)?[0],
                 ..=0xd9 => return Ok(Object::Other),
-                _ => return Ok(Object::Text(String::from_utf8_lossy(&bytes).into())),
+                // Java encodes each half of a surrogate pair by itself.
+                _ => return cesu8::from_cesu8(&bytes).map(|text| Object::Text(text.into())).map_err(|_| NOT_UNICODE),
             }
         }
     }
@@ -187,4 +189,17 @@ impl<'a> Objects<'a> {
 fn list_of(items: Vec<Object>) -> Read<Object> {
     let depth = 1 + items.iter().map(Object::depth).max().unwrap_or(0);
     if depth > MAX_DEPTH { Err("nested too deeply") } else { Ok(Object::List(items.into(), depth)) }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn strings_are_decoded_without_loss() {
+        let first = |bytes: &[u8]| Objects::new(bytes).next();
+        assert_eq!(first(b"\xe0\xed\xa0\xbd\xed\xb8\x80"), Ok(Some(Object::Text("😀".into()))));
+        assert_eq!(first(b"\xde\xf0\x9f\x98\x80"), Ok(Some(Object::Text("😀".into()))));
+        assert_eq!(first(b"\xdecaf\xe9"), Err(NOT_UNICODE));
+    }
 }

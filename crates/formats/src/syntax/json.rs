@@ -5,6 +5,7 @@
 //! the names of its fields; unknown fields are skipped. A value of the wrong type is recorded as an error at its
 //! position, so that it affects one span and not the whole file.
 
+use causet_checkers::beginning;
 use serde::Deserialize;
 use serde::de::{DeserializeSeed, Deserializer, IgnoredAny, MapAccess, SeqAccess, Visitor};
 use std::borrow::Cow;
@@ -267,7 +268,7 @@ impl fmt::Display for Scalar<'_> {
             Self::Unsigned(value) => write!(f, "{value}"),
             Self::Signed(value) => write!(f, "{value}"),
             Self::Float(value) => write!(f, "{value}"),
-            Self::Text(text) => write!(f, "{:?}", text.chars().take(40).collect::<String>()),
+            Self::Text(text) => write!(f, "{:?}", beginning(text, 40)),
             Self::Other(what) => f.write_str(what),
         }
     }

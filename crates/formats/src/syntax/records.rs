@@ -94,6 +94,7 @@ impl<'s> Records<'s> {
                     1
                 }
                 [b',' | b' ' | b'\t' | b'\r' | b'\n', ..] => 1,
+                // Files that were concatenated have a byte order mark each.
                 _ if rest.starts_with(BOM) => BOM.len(),
                 _ if is_comment(&rest[..rest.len().min(3)]) => {
                     self.pass_line()?;

@@ -33,7 +33,7 @@ pub(crate) fn recognises(head: &[u8]) -> bool {
     let has = |text: &[u8]| memchr::memmem::find(head, text).is_some();
     let is_event =
         |event: &Value| text(event, "ph").len() == 1 && ["pid", "ts"].iter().any(|name| field(event, name).is_some());
-    let begins = head.trim_ascii_start().first().is_some_and(|byte| b"{[\xef".contains(byte));
+    let begins = crate::stream::lines::begins_with_bracket(head);
     begins
         && (has(b"\"traceEvents\"") && LIST.is_match(head)
             || has(b"\"ph\"") && records::leading(head, Notation::Json, 3, &is_event).iter().any(is_event))

@@ -6,6 +6,7 @@
 
 use crate::store::{Any, Attribute, NewEvent, NewSpan, OrderedEvent, PositionUnit, ReadPosition, StoreBuilder};
 use crate::stream::at;
+use crate::stream::encoding::WRONG_ENCODING;
 use crate::{Format, Layout, Reading, Source, Writes};
 use causet_checkers::order::Sort;
 use causet_traces::causal::VectorClock;
@@ -14,6 +15,7 @@ use regex::Regex;
 use serde_json::{Map, json};
 use std::collections::BTreeMap;
 use std::io::{self, Read, Write};
+use std::ops::Range;
 
 pub(crate) const FORMAT: Format = Format {
     layout: Layout::Log,
@@ -42,7 +44,7 @@ fn recognises(head: &[u8]) -> bool {
 fn read(source: &mut Source, into: &mut Reading) -> io::Result<()> {
     let mut bytes = Vec::new();
     source.read_to_end(&mut bytes)?;
-    let text = String::from_utf8_lossy(&bytes).replace("\r\n", "\n");
+    let DecodedLog { text, invalid } = DecodedLog::of(&bytes);
     let default = |text: &str| compiled(DELIMITER).zip(compiled(layout(text).unwrap_or(HOST_FIRST)));
     let (mut log, mut found) = (At { text: &text, from: 0 }, None);
     if let (true, None) = (has_regex(&text), &into.log_regex) {
@@ -63,10 +65,43 @@ fn read(source: &mut Source, into: &mut Reading) -> io::Result<()> {
         given.or(found).or_else(|| default(&text[log.from..])).expect("the default regexes are ones");
     let is_verbatim = text.as_bytes() == bytes && source.offset() == bytes.len() as u64;
     for (name, part) in executions(&log, &delimiter) {
-        let events = events(&part, &regex, is_verbatim, into);
-        store(&events, name, into);
+        if let Some(offset) = first_within(&invalid, &name) {
+            let line = at::At::START.after(&text.as_bytes()[..offset]).line;
+            into.skipped.push(format!("line {line}"), WRONG_ENCODING);
+            continue;
+        }
+
+        let events = events(&part, &regex, &invalid, is_verbatim, into);
+        store(&events, &text[name], into);
     }
     Ok(())
+}
+
+/// A log as the text that regexes need, with line feeds as its line endings.
+#[derive(Default)]
+struct DecodedLog {
+    text: String,
+    /// The ascending offsets at which U+FFFD stands for invalid bytes. No event or name with one of them is stored.
+    invalid: Vec<usize>,
+}
+
+impl DecodedLog {
+    fn of(bytes: &[u8]) -> Self {
+        let mut log = Self::default();
+        for chunk in bytes.utf8_chunks() {
+            log.text += &chunk.valid().replace("\r\n", "\n");
+            if !chunk.invalid().is_empty() {
+                log.invalid.push(log.text.len());
+                log.text.push(char::REPLACEMENT_CHARACTER);
+            }
+        }
+        log
+    }
+}
+
+fn first_within(ascending: &[usize], range: &Range<usize>) -> Option<usize> {
+    let first = ascending.partition_point(|offset| *offset < range.start);
+    ascending.get(first).copied().filter(|offset| *offset < range.end)
 }
 
 fn write_order(rows: &mut dyn Iterator<Item = OrderedEvent<'_>>, to: &mut (dyn Write + Send)) -> io::Result<()> {
@@ -209,16 +244,16 @@ fn layout(text: &str) -> Option<&'static str> {
     }
 }
 
-/// The executions of a log with their names; a log without delimiters is one execution without a name.
-fn executions<'t>(log: &At<'t>, delimiter: &Regex) -> Vec<(&'t str, At<'t>)> {
+/// The executions of a log with the places of their names; a log without delimiters is one execution without a name.
+fn executions<'t>(log: &At<'t>, delimiter: &Regex) -> Vec<(Range<usize>, At<'t>)> {
     let At { text, from } = *log;
-    let mut parts: Vec<(&str, At<'_>)> = Vec::new();
-    let mut begin = (from, "");
+    let mut parts: Vec<(Range<usize>, At<'_>)> = Vec::new();
+    let mut begin = (from, 0..0);
     for found in delimiter.captures_iter(&text[from..]) {
         let whole = found.get(0).expect("a match");
         parts.push((begin.1, At { text: &text[..from + whole.start()], from: begin.0 }));
-        let name = found.name("trace").map_or(whole.as_str(), |name| name.as_str());
-        begin = (from + whole.end(), name);
+        let name = found.name("trace").unwrap_or(whole);
+        begin = (from + whole.end(), from + name.start()..from + name.end());
     }
     parts.push((begin.1, At { text, from: begin.0 }));
     parts.retain(|(_, part)| !part.text[part.from..].trim().is_empty());
@@ -226,7 +261,13 @@ fn executions<'t>(log: &At<'t>, delimiter: &Regex) -> Vec<(&'t str, At<'t>)> {
 }
 
 /// Unless the text `is_verbatim`, only its lines are those of the file, and not its bytes.
-fn events<'t>(part: &At<'t>, regex: &Regex, is_verbatim: bool, into: &mut Reading) -> Vec<Event<'t>> {
+fn events<'t>(
+    part: &At<'t>,
+    regex: &Regex,
+    invalid: &[usize],
+    is_verbatim: bool,
+    into: &mut Reading,
+) -> Vec<Event<'t>> {
     let At { text, from } = *part;
     let (mut found, mut end) = (Vec::new(), from);
     let mut reached = at::At::START;
@@ -245,6 +286,11 @@ fn events<'t>(part: &At<'t>, regex: &Regex, is_verbatim: bool, into: &mut Readin
             into.skipped.push(shown(place(end)), "text that the log's regex does not match");
         }
         end = stop;
+        if let Some(offset) = first_within(invalid, &(start..stop)) {
+            into.skipped.push(shown(place(offset)), WRONG_ENCODING);
+            continue;
+        }
+
         let start = place(start);
         let group = |name: &str| {
             let range = captures.name(name).map_or(0..0, |found| from + found.start()..from + found.end());
@@ -415,6 +461,16 @@ mod tests {
             read("a {\"a\":1}\none\ngarbage\na {\"b\":1}\nnobody's\na {\"a\":-1}\nnegative\na {\"a\":2}\ntwo\n", None);
         assert_eq!(reading.skipped.total(), 3, "{:?}", reading.skipped);
         assert_eq!(reading.spans.finish().span(0).events().len(), 2);
+    }
+
+    #[test]
+    fn invalid_utf_8_costs_its_event_or_its_execution() {
+        let log = b"a {\"a\":1}\none\na {\"a\":2}\ncaf\xe9\n=== caf\xe9 ===\nb {\"b\":1}\ntwo\n";
+        let reading = crate::testing::read("shiviz", *log);
+        let skipped = Vec::from_iter(reading.skipped.first().iter().map(|skip| (&*skip.position, &*skip.reason)));
+        assert_eq!(skipped, [("line 4", WRONG_ENCODING), ("line 5", WRONG_ENCODING)]);
+        let store = reading.spans.finish();
+        assert_eq!((store.len(), store.span(0).events().len()), (1, 1));
     }
 
     #[test]

@@ -1,5 +1,6 @@
 //! A message of the protocol. Its line is passed on unchanged, except for the `id` of the envelope.
 
+use causet_checkers::shorten;
 use serde_json::{Value, json};
 
 /// How much of a line is shown in errors and traces, in characters.
@@ -78,8 +79,5 @@ pub(super) fn contrast(first: &str, second: &str) -> [String; 2] {
 }
 
 pub(super) fn excerpt(text: &str) -> String {
-    match text.char_indices().nth(EXCERPT_LENGTH) {
-        Some((end, _)) => format!("{}…", &text[..end]),
-        None => text.to_owned(),
-    }
+    shorten(text, EXCERPT_LENGTH + 1)
 }

@@ -11,6 +11,7 @@ use crate::formats::{json_text, json_value};
 use crate::node::{ClientOperation, Random};
 use crate::runner::workloads::Contention;
 use crate::runner::{CallError, ChildProcess, ClientConnection, OperationCall, OperationSource, last_words, lock};
+use causet_checkers::beginning;
 use causet_checkers::history::Value;
 use causet_platform::external::{ModelProgram, python_command};
 use serde::Deserialize;
@@ -197,7 +198,7 @@ impl ClientProcess {
             RecvTimeoutError::Disconnected => CallError::Unknown("its process has ended".to_owned()),
         })?;
         let reply: Reply = serde_json::from_slice(&line).map_err(|error| {
-            let line: String = String::from_utf8_lossy(&line).trim_end().chars().take(MAX_QUOTED_CHARACTERS).collect();
+            let line = beginning(String::from_utf8_lossy(&line).trim_end(), MAX_QUOTED_CHARACTERS).to_owned();
             CallError::Fatal(format!(
                 "the client printed {line:?}, which is not a reply ({error}); log to standard error"
             ))

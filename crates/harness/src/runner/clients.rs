@@ -16,6 +16,7 @@ use crate::formats::json_text;
 use crate::node::record::SpanRole;
 use crate::node::{ClientOperation, NodeId, Performed, Random, Response};
 use crate::trace_context::TraceParent;
+use causet_checkers::beginning;
 use causet_checkers::history::Value;
 use std::collections::BTreeSet;
 use std::sync::Arc;
@@ -366,5 +367,5 @@ fn in_bursts(due: Duration, period: Duration) -> Duration {
 }
 
 fn shortened(error: &str) -> String {
-    error.chars().take(MAX_ERROR_LENGTH).collect()
+    beginning(error, MAX_ERROR_LENGTH).to_owned()
 }

@@ -22,7 +22,7 @@ pub(crate) fn last_words(log: &Path) -> String {
 
 /// The last messages of a log, on one line.
 pub(crate) fn quote_log(log: &str) -> String {
-    let shortened = |line: &str| line.chars().take(MAX_LINE_CHARACTERS).collect::<String>();
+    let shortened = |line: &str| causet_checkers::beginning(line, MAX_LINE_CHARACTERS).to_owned();
     let lines: Vec<String> = last_messages(log).into_iter().map(shortened).collect();
     if lines.is_empty() { "it said nothing".to_owned() } else { lines.join(" | ") }
 }

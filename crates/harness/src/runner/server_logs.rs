@@ -3,6 +3,7 @@
 //! Each server has its own format of times, or none. So the length of each log is noted while it grows, and that dates its lines.
 
 use crate::outcome::LogLine;
+use causet_checkers::beginning;
 use std::fs::{self, File};
 use std::io::{self, Read, Seek, SeekFrom};
 use std::ops::RangeInclusive;
@@ -73,7 +74,7 @@ impl ServerLog {
             offset += line.len() as u64;
             let at_ns = self.marks[self.marks.partition_point(|mark| mark.length < offset)].at_ns;
             if period_ns.contains(&at_ns) && !line.trim_ascii().is_empty() {
-                let text = String::from_utf8_lossy(line.trim_ascii_end()).chars().take(MAX_LINE_CHARACTERS).collect();
+                let text = beginning(&String::from_utf8_lossy(line.trim_ascii_end()), MAX_LINE_CHARACTERS).to_owned();
                 lines.push(LogLine { node: self.node.clone(), at_ns, text });
             }
         }

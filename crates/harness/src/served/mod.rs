@@ -311,7 +311,10 @@ impl ClusterUnderTest for ServedCluster {
             let address = lock(&self.servers[node]).as_ref().map(|server| server.clients);
             let connection =
                 address.ok_or(io::ErrorKind::NotConnected.into()).and_then(|to| Connection::open(to, node, None));
-            match connection.and_then(|mut to| to.exchange(std::slice::from_ref(&command), STARTING)) {
+            match connection
+                .map_err(redis::RedisError::from)
+                .and_then(|mut to| to.exchange(std::slice::from_ref(&command), STARTING))
+            {
                 Ok(Ok(_)) => break,
                 Ok(Err(reply)) if reply.starts_with("ERR") => return Err(reply),
                 _ if Instant::now() > deadline => {

@@ -4,11 +4,13 @@
 
 use super::address::Address;
 use crate::Context;
+use causet_checkers::beginning;
+use causet_platform::net::headers::retry_after;
 use causet_platform::net::http::{HttpConnection, HttpError};
 use causet_platform::net::{self, tls};
 use causet_report::units::{show_limit, show_size};
 use hyper::body::Bytes;
-use hyper::header::{ACCEPT, ACCEPT_ENCODING, CONTENT_ENCODING, HOST, HeaderMap, LOCATION, RETRY_AFTER, USER_AGENT};
+use hyper::header::{ACCEPT, ACCEPT_ENCODING, CONTENT_ENCODING, HOST, LOCATION, USER_AGENT};
 use hyper::{Request, Response, StatusCode};
 use std::error::Error;
 use std::io::Read;
@@ -134,7 +136,7 @@ impl<'a> Client<'a> {
         let text = self.hidden(&String::from_utf8_lossy(&body[..body.len().min(1 << 16)]));
         match text.trim_start().starts_with('<') {
             true => "a web page".to_owned(),
-            false => text.split_whitespace().collect::<Vec<_>>().join(" ").chars().take(240).collect(),
+            false => beginning(&text.split_whitespace().collect::<Vec<_>>().join(" "), 240).to_owned(),
         }
     }
 
@@ -190,7 +192,7 @@ impl<'a> Client<'a> {
                 Ok(response) if !matches!(response.status().as_u16(), 408 | 429 | 500 | 502..=504) => {
                     return Ok(response);
                 }
-                Ok(response) => (self.refusal(&response), retry_after(response.headers())),
+                Ok(response) => (self.refusal(&response), retry_after(response.headers(), SystemTime::now())),
                 Err(error) => (Failure::from(error.to_string()), None),
             };
             attempts += 1;
@@ -307,13 +309,4 @@ fn connector(ca_file: Option<&str>) -> Result<TlsConnector, String> {
     };
     let client = tls::trusting(ca_file.map(read).transpose()?, tls::Trust::Web);
     Ok(Arc::new(client.ok_or("no issuer is trusted; ?ca-file=PATH names one")?.with_no_client_auth()).into())
-}
-
-/// The header has seconds or a date.
-fn retry_after(headers: &HeaderMap) -> Option<Duration> {
-    let text = headers.get(RETRY_AFTER)?.to_str().ok()?.trim();
-    text.parse().ok().map(Duration::from_secs).or_else(|| {
-        let date = jiff::fmt::rfc2822::DateTimeParser::new().parse_timestamp(text).ok()?;
-        SystemTime::try_from(date).ok()?.duration_since(SystemTime::now()).ok()
-    })
 }

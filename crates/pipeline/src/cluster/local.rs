@@ -7,11 +7,11 @@ use crate::inputs::logs::WaitingLogs;
 use crate::inputs::pushdown::Scale;
 use crate::{Context, Done, Inputs};
 use std::cell::Cell;
-use std::fs::{self, File, OpenOptions};
+use std::fs::File;
 use std::io::{self, Read, Seek, SeekFrom, Write};
 use std::path::Path;
-use std::sync::atomic::{AtomicU64, Ordering};
 use std::sync::{Mutex, MutexGuard, PoisonError};
+use tempfile::NamedTempFile;
 
 /// What a task needs to read inputs of any size.
 #[derive(Clone, Copy)]
@@ -43,19 +43,7 @@ pub(super) struct Shuffle {
 
 impl Shuffle {
     pub(super) fn create(folder: &Path, partitions: usize) -> Result<Self, String> {
-        static NUMBER: AtomicU64 = AtomicU64::new(0);
-        let mut options = OpenOptions::new();
-        options.read(true).write(true).create_new(true);
-        #[cfg(unix)]
-        std::os::unix::fs::OpenOptionsExt::mode(&mut options, 0o600);
-        let file = loop {
-            let path =
-                folder.join(format!(".causet-{}-{}", std::process::id(), NUMBER.fetch_add(1, Ordering::Relaxed)));
-            match options.open(&path) {
-                Err(error) if error.kind() == io::ErrorKind::AlreadyExists => {}
-                opened => break opened.and_then(|file| fs::remove_file(&path).map(|()| file)),
-            }
-        };
+        let file = NamedTempFile::with_prefix_in(".causet-", folder).map(NamedTempFile::into_file);
         let folder = folder.display().to_string();
         Ok(Self { file: file.map_err(|error| failure(&folder, &error))?, folder, blocks: vec![Vec::new(); partitions] })
     }

@@ -1,9 +1,9 @@
 //! Reads the unique keys from a dump of a database, or from a folder of migrations.
 
-use causet_formats::Source;
+use causet_formats::edited::read_text;
 use causet_report::outcome::{InputError, Warning};
 use causet_traces::statements::DatabaseSchema;
-use std::io::{self, Read};
+use std::io;
 use std::path::{Path, PathBuf};
 
 #[derive(Default)]
@@ -19,11 +19,8 @@ impl Schema {
 
         let mut schema = Self::default();
         for file in files.map_err(|cause| error(path, &cause))? {
-            let mut bytes = Vec::new();
-            let read = Source::open(&file).and_then(|mut source| source.read_to_end(&mut bytes));
-            read.map_err(|cause| error(&file, &cause))?;
-
-            let lines = schema.keys.apply(&String::from_utf8_lossy(&bytes));
+            let text = read_text(&file).map_err(|cause| cause.in_file(file.display().to_string()))?;
+            let lines = schema.keys.apply(&text);
             schema.skipped.extend(lines.into_iter().map(|line| Warning {
                 place: format!("{}, line {line}", file.display()),
                 message: "skipped a statement that can't be parsed, so predictions ignore its keys".to_owned(),

@@ -8,6 +8,7 @@
 use super::ModelProgram;
 use super::protocol::{Needs, Reply};
 use crate::child::ChildProcess;
+use causet_checkers::beginning;
 use causet_checkers::budget::Stop;
 use causet_checkers::verdict::CauseKind;
 use causet_report::units::show_size;
@@ -134,7 +135,7 @@ impl Connection {
             return Err(self.death());
         }
         let mut reply: Reply = serde_json::from_slice(&self.line).map_err(|error| {
-            let line: String = String::from_utf8_lossy(&self.line).trim_end().chars().take(200).collect();
+            let line = beginning(String::from_utf8_lossy(&self.line).trim_end(), 200).to_owned();
             Failure::error(format!("printed {line:?}, which is not a reply ({error}); print to standard error instead"))
         })?;
         self.read_fields.extend(reply.read.take().into_iter().flatten());

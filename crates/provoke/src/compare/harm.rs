@@ -5,6 +5,7 @@ use super::masks::FRESH;
 use super::shape::Shape;
 use super::times::{TIME, masked_days};
 use crate::rows::{Catalog, Column, ColumnId, Row, TableId, ValueKind};
+use causet_checkers::shorten;
 use causet_report::outcome::{PairOutcome, RowDifference, RowDifferenceKind};
 use causet_report::units::counted;
 use std::collections::BTreeSet;
@@ -238,8 +239,7 @@ fn shown(column: &Column, value: Option<&str>) -> String {
         (Some(number), ValueKind::Number) => number.to_owned(),
         (Some(text), ValueKind::Other) => {
             let text = text.replace(TIME, "‹time›").replace(FRESH, "‹new›");
-            let ellipsis = if text.chars().count() > MAX_VALUE_CHARS { "…" } else { "" };
-            format!("`{text:.MAX_VALUE_CHARS$}{ellipsis}`")
+            format!("`{}`", shorten(&text, MAX_VALUE_CHARS + 1))
         }
     }
 }

@@ -7,6 +7,7 @@ use crate::markup::escape;
 use crate::numbers::clock;
 use crate::outcome::{FaultWindow, Report, Why, WhyStep};
 use crate::text::why::handler_step;
+use causet_checkers::beginning;
 use causet_checkers::order::Sort;
 
 /// Maximum number of explanations.
@@ -97,9 +98,9 @@ fn fault_in_words(FaultWindow { kind, nodes, start_ns, end_ns }: &FaultWindow) -
 /// The node, the time and the span of a step.
 fn source(step: &WhyStep, links: Links<'_>) -> String {
     let link = |(trace, span): (&String, &String)| {
-        let short: String = span.trim_start_matches('0').chars().take(SHORT_ID).collect();
+        let short = beginning(span.trim_start_matches('0'), SHORT_ID);
         let title = escape(&format!("span {span} of trace {trace}"));
-        links.to(trace, span, &format!("<span title=\"{title}\">span {}</span>", escape(&short)))
+        links.to(trace, span, &format!("<span title=\"{title}\">span {}</span>", escape(short)))
     };
     let span = step.trace_id.as_ref().zip(step.span_id.as_ref()).map(link);
     let parts = [step.node.as_deref().map(name), step.time_ns.map(time), span];

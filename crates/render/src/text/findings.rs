@@ -1,8 +1,8 @@
 //! The findings in the text report.
 
 use crate::Look;
+use crate::columns::truncated;
 use crate::grouping::{Group, groups, stated_faults};
-use crate::markup::shorten;
 use crate::numbers::{count, counted, moment};
 use crate::outcome::{Analysis, Finding, Report, ServerFault, Severity};
 use crate::style::{BAD, DIM, GOOD, HEAD, ODD};
@@ -79,7 +79,7 @@ impl<'a> Findings<'a> {
 
         let number = count(omitted.iter().map(|group| group.len() as u64).sum());
         let line = format!(" … and {number} more (--limit 0 shows all): {}", Vec::from_iter(rules).join(", "));
-        put!(out, "{DIM}{}{DIM:#}", shorten(&line, look.width));
+        put!(out, "{DIM}{}{DIM:#}", truncated(&line, look.width));
     }
 
     fn head(&self, out: &mut String, look: &Look, group: &Group) {
@@ -109,7 +109,7 @@ impl<'a> Findings<'a> {
         let title = if self.opened == Some(number - 1) { "see above" } else { title.as_str() };
         let text = format!("{rule}: {}: {title}", format!("{} {}", span.service, span.operation).trim());
         let room = look.width.saturating_sub(format!("{indent}F-{number} {severity} {others}").chars().count());
-        let text = if look.height.is_some() { shorten(&text, room) } else { text };
+        let text = if look.height.is_some() { truncated(&text, room) } else { text };
         put!(out, "{indent}F-{number} {style}{severity}{style:#} {text}{DIM}{others}{DIM:#}");
     }
 }

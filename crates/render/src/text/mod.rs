@@ -20,7 +20,7 @@ pub(super) mod waterfall;
 pub(super) mod why;
 
 use super::cases::{KEYS, meanwhile, some_keys};
-pub(super) use super::markup::shortened;
+pub(super) use super::columns::shortened;
 use super::numbers::{count, counted};
 use super::printable::printable;
 use super::style::{BAD, DIM, HEAD, ODD, mark};
@@ -161,7 +161,7 @@ fn time_spent(out: &mut String, report: &Report, look: &Look) {
     };
     for sentence in opening::sentences(report).iter().take(shown) {
         // A name may be a whole statement, and a message a stack trace.
-        let sentence = super::markup::shorten(sentence, look.width.saturating_mul(3));
+        let sentence = super::columns::truncated(sentence, look.width.saturating_mul(3));
         root_causes::headline(out, (anstyle::Style::new(), ""), &sentence, look);
     }
 }

@@ -4,13 +4,14 @@ use super::distinctions::distinctions;
 use super::findings::Findings;
 use super::{more, shortened};
 use crate::changes::{COLUMNS, numbers, what};
-use crate::markup::shorten;
+use crate::columns::{truncated, wrapped};
 use crate::numbers::{count, counted, duration, moment, share};
 use crate::opening::{self, Kind};
 use crate::outcome::{CallChange, CausalSummary, Changes, ExactSummary, Report, SlowTrace, Summary, Tables};
 use crate::style::{DIM, HEAD, ODD};
 use crate::{Look, course, filtered};
 use std::fmt::Write;
+use unicode_width::UnicodeWidthStr;
 
 /// The lines that a brief report aims at, on a terminal or not.
 const BRIEF_LINES: usize = 40;
@@ -104,23 +105,6 @@ pub(crate) fn account(out: &mut String, report: &Report, look: &Look) {
             put!(out, "{DIM}{line}{DIM:#}");
         }
     }
-}
-
-/// Breaks a text into lines of at most `width` characters.
-pub(crate) fn wrapped(text: &str, width: usize) -> Vec<String> {
-    let mut lines = vec![String::new()];
-    for word in text.split(' ') {
-        let line = lines.last_mut().expect("there is one");
-        if line.is_empty() {
-            *line = shorten(word, width);
-        } else if line.chars().count() + 1 + word.chars().count() <= width {
-            line.push(' ');
-            line.push_str(word);
-        } else {
-            lines.push(shorten(word, width));
-        }
-    }
-    lines
 }
 
 // ---- the screen ------------------------------------------------------------------------------------------------
@@ -270,8 +254,8 @@ impl Table<'_> {
             return;
         }
         let widest = |rows: &[Vec<String>], at: usize| {
-            let cells = rows.iter().map(|row| row[at].chars().count());
-            cells.chain([self.columns[at].chars().count()]).max().unwrap_or(0)
+            let cells = rows.iter().map(|row| row[at].width());
+            cells.chain([self.columns[at].width()]).max().unwrap_or(0)
         };
         let mut widths: Vec<usize> = (0..self.columns.len()).map(|at| widest(&self.rows, at)).collect();
         let numbers: usize = widths[self.names..].iter().map(|width| width + 2).sum();
@@ -291,10 +275,10 @@ impl Table<'_> {
         let line = |cells: &mut dyn Iterator<Item = &str>| {
             let mut line = String::new();
             for (at, cell) in cells.enumerate() {
-                let (width, gap) = (widths[at], if at == 0 { 1 } else { 2 });
+                let (padding, gap) = (widths[at].saturating_sub(cell.width()), if at == 0 { 1 } else { 2 });
                 let _ = match at < self.names {
-                    true => write!(line, "{:gap$}{cell:<width$}", ""),
-                    false => write!(line, "{:gap$}{cell:>width$}", ""),
+                    true => write!(line, "{:gap$}{cell}{:padding$}", "", ""),
+                    false => write!(line, "{:gap$}{:padding$}{cell}", "", ""),
                 };
             }
             line.trim_end().to_owned()
@@ -400,9 +384,9 @@ fn slowest(out: &mut String, report: &Report, tables: &Tables, look: &Look, rows
         let name = format!("{} {}", root.service, root.operation);
         let name = shortened(
             &name,
-            if waited.is_empty() { room } else { (room / 2).max(room.saturating_sub(waited.chars().count())) },
+            if waited.is_empty() { room } else { (room / 2).max(room.saturating_sub(waited.width())) },
         );
-        let room = room.saturating_sub(name.chars().count());
+        let room = room.saturating_sub(name.width());
         let waited = if room < 16 { String::new() } else { shortened(&waited, room) };
         let took = duration(*duration_ns);
         put!(out, " {took:>8}  {DIM}{prefix}{DIM:#}  {name}  {DIM}{facts}{DIM:#}{waited}");
@@ -446,10 +430,10 @@ fn causal(out: &mut String, causal: &CausalSummary, look: &Look, rows: Option<us
         let what = problem.detail.as_deref().unwrap_or(&problem.summary);
         let text = format!("{} {}: {what}", count(problem.count), problem.id);
         let place = format!("  span {} of trace {}", problem.span.span_id, problem.span.trace_id);
-        let fits = 3 + text.chars().count() + place.len() <= look.width || look.height.is_none();
+        let fits = 3 + text.width() + place.len() <= look.width || look.height.is_none();
         let place = if fits { place } else { format!("  span {}", problem.span.span_id) };
         let room = look.width.saturating_sub(3);
-        let text = if fits { text } else { shorten(&text, room.saturating_sub(place.len())) };
+        let text = if fits { text } else { truncated(&text, room.saturating_sub(place.len())) };
         put!(out, " {ODD}!{ODD:#} {text}{DIM}{place}{DIM:#}");
     }
     if causal.problems.len() > rows {

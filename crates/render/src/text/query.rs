@@ -1,13 +1,14 @@
 //! The rows of a query in the text report. Any number of columns with any text has to fit the terminal.
 
 use super::more;
-use super::overview::{account, next_lines, wrapped};
+use super::overview::{account, next_lines};
+use crate::columns::{shortened, wrapped};
 use crate::numbers::{count, duration, moment};
 use crate::outcome::{MatchingTrace, QueryRow, Report};
 use crate::style::{HEAD, ODD};
 use crate::{Look, headline};
 use serde_json::Value;
-use unicode_width::{UnicodeWidthChar, UnicodeWidthStr};
+use unicode_width::UnicodeWidthStr;
 
 const GAP: usize = 2;
 /// Percentiles are omitted before a field gets fewer columns than this.
@@ -143,18 +144,4 @@ fn fit(table: &mut [Vec<String>], fields: usize, look: &Look) -> Vec<usize> {
     }
     widths[..fields].iter_mut().for_each(|width| *width = most.min(*width));
     widths
-}
-
-/// Shortens a text in its middle to this many columns of a terminal, where some characters take two.
-fn shortened(text: &str, width: usize) -> String {
-    fn within(characters: impl Iterator<Item = char>, mut room: usize) -> Vec<char> {
-        // A variation selector has no width, but can widen the character before it.
-        let fits = |c: &char| room.checked_sub(c.width().unwrap_or(1).max(1)).map(|rest| room = rest).is_some();
-        characters.take_while(fits).collect()
-    }
-    if text.width() <= width {
-        return text.to_owned();
-    }
-    let (head, tail) = (within(text.chars(), (width - 1) / 2), within(text.chars().rev(), width / 2));
-    head.into_iter().chain(['…']).chain(tail.into_iter().rev()).collect()
 }

@@ -1,11 +1,10 @@
 //! The suspected root causes, with which a text report begins.
 
 use super::distinctions::distinction;
-use super::overview::wrapped;
 use crate::Look;
 use crate::changes::what;
+use crate::columns::{truncated, wrapped};
 use crate::grouping::stated_faults;
-use crate::markup::shorten;
 use crate::numbers::{clock, count, counted, moment};
 use crate::opening::{Claim, name, service};
 use crate::outcome::{
@@ -78,7 +77,7 @@ pub(crate) fn text(out: &mut String, report: &Report, look: &Look) {
             Confidence::Medium | Confidence::High => "possible",
         };
         let line = format!("{}. {} ({likely}): {}", other.rank, name(other), other.reason);
-        let line = if look.height.is_some() { shorten(&line, look.width) } else { line };
+        let line = if look.height.is_some() { truncated(&line, look.width) } else { line };
         put!(out, "{line}");
     }
     if has_other_cause {
@@ -126,7 +125,7 @@ fn faulty_servers(out: &mut String, report: &Report, look: &Look) {
         let evidence = evidence_of(analysis, fault);
         let room = width(look).saturating_sub(2);
         if at > 0 && look.verbosity <= 0 {
-            put!(out, "  {}", shorten(&evidence, room));
+            put!(out, "  {}", truncated(&evidence, room));
             continue;
         }
 
@@ -161,7 +160,7 @@ fn below_faults(out: &mut String, report: &Report, look: &Look) {
             Confidence::Low => "probably a symptom",
             Confidence::Medium | Confidence::High => "another possible cause",
         };
-        put!(out, "{}", shorten(&format!("{kind}: {}: {}", name(cause), cause.reason), width(look)));
+        put!(out, "{}", truncated(&format!("{kind}: {}: {}", name(cause), cause.reason), width(look)));
     }
     if let Some(command) = closer(report).filter(|_| look.verbosity >= 0) {
         put!(out, "{DIM}look closer:{DIM:#} {command}");
@@ -285,7 +284,7 @@ fn suspect(out: &mut String, report: &Report, cause: &RootCause, look: &Look) {
     let Claim { subject, rest } = Claim::of_cause(report, cause);
     headline(out, (style, &subject), &rest, look);
     for line in shared(report, Some(cause)).into_iter().chain(effects(cause)) {
-        put!(out, "  {}", if look.height.is_some() { shorten(&line, look.width - 2) } else { line });
+        put!(out, "  {}", if look.height.is_some() { truncated(&line, look.width - 2) } else { line });
     }
     if let Some(command) = closer(report).filter(|_| look.verbosity >= 0) {
         put!(out, "  {DIM}look closer:{DIM:#} {command}");

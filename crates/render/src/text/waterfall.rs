@@ -8,6 +8,7 @@ use crate::outcome::{LinkDirection, Report, TimedEvent, Waterfall, WaterfallLink
 use crate::style::{BAD, DIM, GOOD, HEAD, ODD};
 use causet_checkers::order::Sort;
 use std::fmt::Write;
+use unicode_width::UnicodeWidthStr;
 
 /// Width of the columns for duration and self time.
 const TIMES: usize = 22;
@@ -63,7 +64,7 @@ pub(crate) fn timed(trace: &Waterfall) -> bool {
 
 fn rows(out: &mut String, report: &Report, trace: &Waterfall, look: &Look, lines: usize) {
     let rows = fitting(report, trace, look.waterfall.unwrap_or(usize::MAX), lines);
-    let longest = rows.iter().map(|(_, row)| indent(row) + name(report, row).chars().count() + 2).max().unwrap_or(0);
+    let longest = rows.iter().map(|(_, row)| indent(row) + name(report, row).width() + 2).max().unwrap_or(0);
     let names = longest.clamp(16, (look.width.min(240) * 45 / 100).max(16));
     let bars = look.width.min((names + TIMES + 42).max(120)).saturating_sub(names + TIMES + 2).clamp(10, 80);
     let timed = timed(trace);
@@ -81,7 +82,7 @@ fn rows(out: &mut String, report: &Report, trace: &Waterfall, look: &Look, lines
         }
         let mark = if row.error { " ✗" } else { "" };
         let name = shortened(&name(report, row), if look.is_terminal() { names - indent - 2 } else { usize::MAX });
-        let pad = names.saturating_sub(indent + name.chars().count() + mark.chars().count());
+        let pad = names.saturating_sub(indent + name.width() + mark.width());
         let [took, own] = if timed { times(row) } else { Default::default() };
         let _ = write!(line, " {:indent$}{name}{BAD}{mark}{BAD:#}{:pad$}", "", "");
         let _ = write!(line, "{took:>10}{own:>10}");

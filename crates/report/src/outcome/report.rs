@@ -7,6 +7,7 @@ use super::{
     Why,
 };
 use schemars::JsonSchema;
+use serde::de::DeserializeOwned;
 use serde::{Deserialize, Serialize};
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -167,11 +168,33 @@ impl Report {
         self.gate.as_ref().map_or(&[], |gate| &gate.expectations)
     }
 
+    /// The report as JSON. Other crates call this, so that the serializer is compiled once.
+    #[doc(hidden)]
+    #[inline(never)]
+    pub fn to_json(&self) -> serde_json::Value {
+        serde_json::to_value(self).expect("a report is plain data")
+    }
+
     /// The report after an edit of the texts in its JSON; `None` if the edit says that it changed nothing.
     /// It is not generic: each crate that reads a report from JSON would get a megabyte of code.
     #[inline(never)]
     pub fn with_edited_texts(&self, edit: &dyn Fn(&mut serde_json::Value) -> bool) -> Option<Self> {
-        let mut document = serde_json::to_value(self).expect("a report is plain data");
-        edit(&mut document).then(|| serde_json::from_value(document).expect("only names and sentences were changed"))
+        edited(self.to_json(), edit)
     }
+}
+
+impl Why {
+    /// Like [`Report::with_edited_texts`].
+    #[doc(hidden)]
+    #[inline(never)]
+    pub fn with_edited_texts(&self, edit: &dyn Fn(&mut serde_json::Value) -> bool) -> Option<Self> {
+        edited(serde_json::to_value(self).expect("a report is plain data"), edit)
+    }
+}
+
+fn edited<T: DeserializeOwned>(
+    mut document: serde_json::Value,
+    edit: &dyn Fn(&mut serde_json::Value) -> bool,
+) -> Option<T> {
+    edit(&mut document).then(|| serde_json::from_value(document).expect("only names and sentences were changed"))
 }

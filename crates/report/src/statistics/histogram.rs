@@ -51,6 +51,7 @@ impl Histogram {
     }
 
     /// Adds a value and its part.
+    #[inline]
     pub fn add(&mut self, value: u64, part: u64) {
         let (place, bucket) = (place(value), Bucket { count: 1, sum: value, part });
         match self.buckets.binary_search_by_key(&place, |(known, _)| *known) {
@@ -60,6 +61,7 @@ impl Histogram {
     }
 
     /// Adds all values of another histogram.
+    #[inline]
     pub fn merge(&mut self, other: &Self) {
         let mut ours = std::mem::take(&mut self.buckets).into_iter().peekable();
         for &(place, mut bucket) in &other.buckets {

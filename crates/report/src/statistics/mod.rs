@@ -44,6 +44,7 @@ pub fn quantiles<const N: usize>(values: &mut [u64], ascending: [f64; N]) -> [u6
 
 /// The smallest of some ascending values up to which they have at least the share `q` of all weight.
 #[doc(hidden)]
+#[inline]
 pub fn weighted_quantile(ascending: &[(u64, f64)], q: f64) -> Option<u64> {
     let mut missing = q * ascending.iter().map(|(_, weight)| weight).sum::<f64>() * (1.0 - f64::EPSILON);
     let reached = ascending.iter().find(|(_, weight)| {

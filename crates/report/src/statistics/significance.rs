@@ -2,6 +2,7 @@
 
 /// Cliff's delta of two groups of ascending values: the probability that a value of the second is greater than one of the
 /// first, less the probability that it is smaller. O(values).
+#[inline]
 pub fn dominance(first: &[u64], second: &[u64]) -> f64 {
     let (mut below, mut up_to, mut sum) = (0, 0, 0.0);
     for value in second {

@@ -7,6 +7,7 @@ use super::backlog::ExportError;
 use base64::Engine;
 use base64::prelude::{BASE64_STANDARD, BASE64_STANDARD_NO_PAD};
 use causet_platform::net;
+use causet_platform::net::headers::retry_after;
 use causet_platform::net::http::HttpConnection;
 use causet_platform::net::otlp::{OtlpResponse, RpcStatus, grpc_frame};
 use flate2::Compression;
@@ -14,8 +15,7 @@ use flate2::read::{GzEncoder, MultiGzDecoder, ZlibDecoder};
 use http_body_util::{BodyExt, LengthLimitError, Limited};
 use hyper::body::Bytes;
 use hyper::header::{
-    ACCEPT_ENCODING, AUTHORIZATION, CONTENT_ENCODING, CONTENT_TYPE, DATE, HOST, HeaderName, HeaderValue, RETRY_AFTER,
-    TE, USER_AGENT,
+    ACCEPT_ENCODING, AUTHORIZATION, CONTENT_ENCODING, CONTENT_TYPE, HOST, HeaderName, HeaderValue, TE, USER_AGENT,
 };
 use hyper::{HeaderMap, Request, Response, Uri};
 use percent_encoding::percent_decode;
@@ -341,19 +341,10 @@ fn decompress(bytes: &[u8], encoding: Option<&HeaderValue>) -> io::Result<Vec<u8
     Ok(message)
 }
 
-/// `Retry-After` is a number of seconds, or a date by the receiver's clock, which may differ from ours.
-fn retry_after(headers: &HeaderMap, now: SystemTime) -> Option<Duration> {
-    let text = |name: HeaderName| headers.get(name)?.to_str().ok();
-    if let Ok(seconds) = text(RETRY_AFTER)?.parse() {
-        return Some(Duration::from_secs(seconds));
-    }
-    let date = |name| httpdate::parse_http_date(text(name)?).ok();
-    date(RETRY_AFTER)?.duration_since(date(DATE).unwrap_or(now)).ok()
-}
-
 #[cfg(test)]
 mod tests {
     use super::*;
+    use hyper::header::{DATE, RETRY_AFTER};
 
     #[test]
     fn a_url_keeps_its_prefix_and_its_query() {
@@ -445,7 +436,8 @@ mod tests {
 
     #[test]
     fn retry_after_is_seconds_or_a_date() {
-        let now = httpdate::parse_http_date("Sun, 06 Nov 1994 08:49:30 GMT").unwrap();
+        // Sun, 06 Nov 1994 08:49:30 GMT
+        let now = SystemTime::UNIX_EPOCH + Duration::from_secs(784_111_770);
         for (value, date, seconds) in [
             ("12", "", Some(12)),
             ("Sun, 06 Nov 1994 08:49:37 GMT", "", Some(7)),

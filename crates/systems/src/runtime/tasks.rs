@@ -3,6 +3,7 @@
 
 use crate::algorithms::mapreduce::external::Order;
 use crate::node::{codec, guarded};
+use causet_checkers::beginning;
 use serde::{Deserialize, Serialize};
 use std::collections::BTreeMap;
 use std::fs::{self, File};
@@ -88,8 +89,8 @@ fn filter(command: &str, input: &[u8]) -> io::Result<Vec<u8>> {
     if output.status.success() {
         return Ok(output.stdout);
     }
-    let said: String =
-        String::from_utf8_lossy(&output.stderr).lines().last().unwrap_or_default().chars().take(500).collect();
+    let errors = String::from_utf8_lossy(&output.stderr);
+    let said = beginning(errors.lines().last().unwrap_or_default(), 500);
     let colon = if said.is_empty() { "" } else { ": " };
     Err(io::Error::other(format!("`{command}` ended with {}{colon}{said}", output.status)))
 }

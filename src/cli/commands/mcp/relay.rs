@@ -60,6 +60,7 @@ impl LineRelay {
 
 fn is_malformed(line: &[u8]) -> bool {
     let Ok(text) = str::from_utf8(line) else { return true };
+    // The server accepts a byte order mark, which clients on Windows may send.
     let text = text.trim_start_matches('\u{feff}').trim_ascii();
     !text.is_empty() && serde_json::from_str::<IgnoredAny>(text).is_err()
 }

@@ -2,6 +2,7 @@
 
 mod fault;
 
+use causet_checkers::beginning;
 use causet_checkers::budget::Stop;
 use causet_execution::from_spans;
 use causet_report::outcome::{Causality, Diagrams, Report, ShownTrace, SpaceTime};
@@ -70,5 +71,6 @@ fn redact_lanes(causality: &mut Causality, privacy: &Privacy) {
 
 /// Shortens the text only afterwards, because half of a sensitive value would not be recognized.
 fn redact(text: &mut String, privacy: &Privacy) {
-    *text = privacy.text(text).chars().take(MAX_LABEL_CHARS).collect();
+    let redacted = privacy.text(text).to_string();
+    beginning(&redacted, MAX_LABEL_CHARS).clone_into(text);
 }

@@ -46,7 +46,7 @@ pub(crate) const DROPPED: [&str; 3] =
 
 fn recognises(head: &[u8]) -> bool {
     let has = |name: &str| memchr::memmem::find(head, name.as_bytes()).is_some();
-    let starts = head.trim_ascii_start().first().is_some_and(|byte| b"{[\xef".contains(byte));
+    let starts = crate::stream::lines::begins_with_bracket(head);
     // Tempo's search returns such summaries.
     let is_search = has("\"rootServiceName\":") || has("\"spanSets\":") || has("\"spanSet\":");
     starts && has("\"traceID\"") && (has("\"spans\"") || has("\"processes\"")) && !is_search

@@ -16,6 +16,7 @@ use crate::syntax::json_cursor::eight_hex_digits;
 use crate::trace_context::not_zero;
 use crate::traces::named_ids;
 use crate::traces::scalars::{base64, is_none};
+use causet_checkers::beginning;
 use std::cell::Cell;
 
 const KINDS: &[&str] = &[
@@ -250,7 +251,7 @@ fn id_bytes<const N: usize>(name: &str, text: &[u8]) -> Result<[u8; N], String> 
         && parts.all(|(bytes, digits)| eight_hex_digits(digits).map(|part| *bytes = part.to_be_bytes()).is_some());
     if !is_hex {
         let wrong = || {
-            let shown: String = String::from_utf8_lossy(text).chars().take(40).collect();
+            let shown = beginning(&String::from_utf8_lossy(text), 40).to_owned();
             format!("{name} is {shown:?}, expected {} hexadecimal digits", N * 2)
         };
         if text.is_empty() {

@@ -214,6 +214,7 @@ fn filler(json: &mut JsonStream<'_>, is_damaged: bool) -> Result<()> {
         [0 | b'\x0c', ..] => json.advance(1),
         // The remains of a damaged list of documents.
         [b',' | b']' | b'}', ..] if is_damaged => json.advance(1),
+        // Files that were concatenated have a byte order mark each.
         rest if rest.starts_with(BOM) => json.advance(BOM.len()),
         rest if is_comment(&rest[..rest.len().min(3)]) => json.skip_line(),
         _ => return Err(json.expected("an object with `resourceSpans`")),

@@ -17,6 +17,7 @@ use crate::stream::blocks::{Block, Blocks};
 use crate::stream::in_order;
 use crate::trace_context::not_zero;
 use crate::{Reading, Source};
+use causet_checkers::shorten;
 use opentelemetry_proto::tonic::common::v1::{AnyValue, EntityRef, InstrumentationScope, KeyValue, any_value};
 use opentelemetry_proto::tonic::logs::v1::ResourceLogs;
 use opentelemetry_proto::tonic::metrics::v1::ResourceMetrics;
@@ -386,12 +387,9 @@ pub(crate) fn span(offset: u64, bytes: &[u8], into: &mut Reading) {
     }
 }
 
-fn skip(into: &mut Reading, offset: u64, mut reason: String) {
+fn skip(into: &mut Reading, offset: u64, reason: impl AsRef<str>) {
     // prost's message lists every level of nesting.
-    if let Some((cut, _)) = reason.char_indices().nth(200) {
-        reason.replace_range(cut.., "…");
-    }
-    into.skipped.push(format!("byte {offset}"), reason);
+    into.skipped.push(format!("byte {offset}"), shorten(reason.as_ref(), 201));
 }
 
 fn store_resource(store: &mut StoreBuilder, resource: &Resource, schema_url: Sym) -> ResourceId {

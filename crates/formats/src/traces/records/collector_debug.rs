@@ -3,6 +3,7 @@
 use super::Draft;
 use super::span::SpanRecords;
 use crate::stream::at::At;
+use crate::stream::encoding::WRONG_ENCODING;
 use crate::stream::lines::read_lines;
 use crate::syntax::literal;
 use crate::{Format, Layout, Reading, Source};
@@ -33,9 +34,18 @@ enum Section {
     Link,
 }
 
+/// The first line that is not UTF-8, in each part of the current span.
+#[derive(Default)]
+struct InvalidLines {
+    resource: Option<At>,
+    scope: Option<At>,
+    span: Option<At>,
+}
+
 #[derive(Default)]
 struct Printed {
     section: Section,
+    invalid: InvalidLines,
     resource: Draft,
     scope: Draft,
     span: Option<(At, Draft)>,
@@ -51,14 +61,15 @@ struct Printed {
 fn read(source: &mut Source, into: &mut Reading) -> io::Result<()> {
     let (mut spans, mut printed) = (SpanRecords::of_exporter(), Printed::default());
     read_lines(source, into, |at, line, into| {
-        let line = String::from_utf8_lossy(line);
-        let Some(section) = heading(&line) else { return printed.line(at, &line, into) };
+        // An invalid line is decoded only to find the spans that it spoils.
+        let (invalid, line) = (str::from_utf8(line).is_err().then_some(at), String::from_utf8_lossy(line));
+        let Some(section) = heading(&line) else { return printed.line(at, &line, invalid, into) };
         if !matches!(section, Section::Event | Section::Link) {
             printed.store(&mut spans, into);
         }
         match section {
-            Section::Resource => printed.resource = Draft::default(),
-            Section::Scope => printed.scope = Draft::default(),
+            Section::Resource => (printed.resource, printed.invalid.resource) = Default::default(),
+            Section::Scope => (printed.scope, printed.invalid.scope) = Default::default(),
             Section::Span => printed.span = Some((at, Draft::default())),
             Section::Event => printed.events.push(Default::default()),
             Section::Link => printed.links.push(Default::default()),
@@ -118,7 +129,17 @@ impl Printed {
         }
     }
 
-    fn line(&mut self, at: At, line: &str, into: &mut Reading) {
+    /// Notes that the current section has taken a line, which may be invalid.
+    fn note(&mut self, invalid: Option<At>) {
+        let first = match self.section {
+            Section::Resource => &mut self.invalid.resource,
+            Section::Span | Section::Event | Section::Link => &mut self.invalid.span,
+            Section::Scope | Section::Other => return,
+        };
+        *first = first.or(invalid);
+    }
+
+    fn line(&mut self, at: At, line: &str, invalid: Option<At>, into: &mut Reading) {
         let pair = |text: &str| {
             text.split_once(": ")
                 .or(text.strip_suffix(':').map(|name| (name, "")))
@@ -133,7 +154,9 @@ impl Printed {
         {
             let (name, version) = scope.split_once(' ').unwrap_or((scope, ""));
             self.scope = Draft(vec![("name".into(), Value::str(name)), ("version".into(), Value::str(version))]);
+            self.invalid.scope = invalid;
         } else if let Some((name, text)) = arrow {
+            self.note(invalid);
             match (self.current(), typed(&text)) {
                 (Some((_, attributes)), Some(value)) => {
                     attributes.set(&name, value);
@@ -143,6 +166,7 @@ impl Printed {
                 _ => {}
             }
         } else if let Some((name, text)) = field.filter(|_| self.section != Section::Other) {
+            self.note(invalid);
             match &mut self.span {
                 // The heading of the next span is missing.
                 Some((_, span)) if name == "Trace ID" && !span.0.is_empty() => {
@@ -161,6 +185,7 @@ impl Printed {
                     line.strip_suffix(')').unwrap_or(line)
                 ));
             }
+            self.note(invalid);
             self.open = open_after(line, open);
         } else if self.section == Section::Other {
             into.ignored.logs += 1;
@@ -174,6 +199,30 @@ impl Printed {
         span.set("links", super::with_attributes(std::mem::take(&mut self.links)));
         span.set("resource", self.resource.clone().into_value());
         span.set("scope", self.scope.clone().into_value());
-        spans.add(at.into(), &span.into_value(), None, into);
+        match self.invalid.span.take().or(self.invalid.scope).or(self.invalid.resource) {
+            Some(invalid) => into.skipped.push(invalid, WRONG_ENCODING),
+            None => spans.add(at.into(), &span.into_value(), None, into),
+        }
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn invalid_utf_8_is_an_error_only_in_a_span() {
+        let span = |id: u8, rest: &[u8]| {
+            let times = "    Start time : 2024-01-01 00:00:00 +0000 UTC\n    End time : 2024-01-01 00:00:01 +0000 UTC";
+            let fields = format!("Span #{id}\n    Trace ID : {:032x}\n    ID : {id:016x}\n{times}\n    Name : ", 0xab);
+            [fields.as_bytes(), rest].concat()
+        };
+        let reading = crate::testing::read(
+            "collector-debug",
+            [span(10, b"caf\xe9\n"), span(11, b"tea\nthe log says caf\xe9\n")].concat(),
+        );
+        let [skip] = reading.skipped.first() else { panic!("{:?}", reading.skipped) };
+        assert!(skip.position.starts_with("line 6,") && skip.reason == WRONG_ENCODING, "{skip:?}");
+        assert_eq!(reading.spans.len(), 1);
     }
 }

@@ -36,6 +36,8 @@ enum Section {
 
 struct Activity {
     at: At,
+    /// The first of its lines that is not UTF-8.
+    invalid: Option<At>,
     /// The indentation of its first line, as in the output of `dotnet test`.
     margin: usize,
     section: Section,
@@ -51,26 +53,24 @@ struct Activity {
 fn read(source: &mut Source, into: &mut Reading) -> io::Result<()> {
     let (mut spans, mut current) = (SpanRecords::of_exporter(), None::<Activity>);
     read_lines(source, into, |at, line, into| {
-        let (is_valid, line) = (str::from_utf8(line).is_ok(), String::from_utf8_lossy(line));
+        // An invalid line is decoded only to find the span that it spoils.
+        let (invalid, line) = (str::from_utf8(line).is_err().then_some(at), String::from_utf8_lossy(line));
         let text = line.trim_start();
         let indentation = line.len() - text.len();
         let is_first = text.starts_with(FIRST);
-        if let Some(activity) = current.take_if(|activity| is_first || !activity.line(text, indentation)) {
-            spans.add(activity.at.into(), &activity.into_record(), None, into);
-        }
-        if !is_valid && current.is_some() {
-            into.skipped.push(at, WRONG_ENCODING);
+        if let Some(activity) = current.take_if(|activity| is_first || !activity.line(text, indentation, invalid)) {
+            activity.store(&mut spans, into);
         }
         if is_first {
             let activity = current.insert(Activity::new(at, indentation));
-            activity.line(text, indentation);
+            activity.line(text, indentation, invalid);
         } else if current.is_none() && text.starts_with("Activity.SpanId:") {
             into.skipped.push(at, format!("a span without its first line, `{FIRST}`"));
         } else if current.is_none() {
             into.ignored.logs += 1;
         }
     })?;
-    current.into_iter().for_each(|activity| spans.add(activity.at.into(), &activity.into_record(), None, into));
+    current.into_iter().for_each(|activity| activity.store(&mut spans, into));
     spans.finish(source, into, false);
     Ok(())
 }
@@ -78,11 +78,11 @@ fn read(source: &mut Source, into: &mut Reading) -> io::Result<()> {
 impl Activity {
     fn new(at: At, margin: usize) -> Self {
         let (fields, tags, scope, resource, events, links) = Default::default();
-        Self { at, margin, section: Section::Fields, fields, tags, scope, resource, events, links }
+        Self { at, invalid: None, margin, section: Section::Fields, fields, tags, scope, resource, events, links }
     }
 
     /// Takes the next line; `false` if the span has ended before it.
-    fn line(&mut self, text: &str, indentation: usize) -> bool {
+    fn line(&mut self, text: &str, indentation: usize, invalid: Option<At>) -> bool {
         let (name, value) =
             text.split_once(": ").or(text.strip_suffix(':').map(|name| (name, ""))).unwrap_or(("", text));
         let (name, value, depth) = (name.trim_end(), value.trim(), indentation.saturating_sub(self.margin));
@@ -126,22 +126,49 @@ impl Activity {
                     None => {}
                 }
             }
-            (_, Section::Fields) => {}
+            // The program's own output.
+            (_, Section::Fields) => return true,
         }
+        self.invalid = self.invalid.or(invalid);
         true
     }
 
-    fn into_record(self) -> Value {
+    fn store(self, spans: &mut SpanRecords, into: &mut Reading) {
+        if let Some(at) = self.invalid {
+            return into.skipped.push(at, WRONG_ENCODING);
+        }
+
         let mut record = self.fields;
         record.set("attributes", self.tags.into_value());
         record.set("scope", self.scope.into_value());
         record.set("resource", self.resource.into_value());
         record.set("events", super::with_attributes(self.events));
         record.set("links", super::with_attributes(self.links));
-        record.into_value()
+        spans.add(self.at.into(), &record.into_value(), None, into);
     }
 }
 
 fn is_key(name: &str) -> bool {
     !name.is_empty() && !name.contains(' ')
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn invalid_utf_8_is_an_error_only_in_a_span() {
+        let span = |id: u8, rest: &[u8]| {
+            let times = "Activity.StartTime: 2024-01-01T00:00:00.0000000Z\nActivity.Duration: 00:00:00.0100000";
+            let fields = format!("{FIRST} {:032x}\nActivity.SpanId: {id:016x}\n{times}\nActivity.DisplayName: ", 0xab);
+            [fields.as_bytes(), rest].concat()
+        };
+        let reading = crate::testing::read(
+            "dotnet-console",
+            [span(10, b"caf\xe9\n"), span(11, b"tea\nthe log says caf\xe9\n")].concat(),
+        );
+        let [skip] = reading.skipped.first() else { panic!("{:?}", reading.skipped) };
+        assert!(skip.position.starts_with("line 5,") && skip.reason == WRONG_ENCODING, "{skip:?}");
+        assert_eq!(reading.spans.len(), 1);
+    }
 }

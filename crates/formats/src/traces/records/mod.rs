@@ -68,7 +68,7 @@ pub(crate) const CSV: Format = Format {
 };
 
 fn has_spans(head: &[u8], notation: Notation) -> bool {
-    let begins = head.trim_ascii_start().first().is_some_and(|byte| b"{[\xef".contains(byte));
+    let begins = crate::stream::lines::begins_with_bracket(head);
     let has = |name: &&str| memchr::memmem::find(head, format!("\"{name}\"").as_bytes()).is_some();
     begins
         && (leads_to(head, notation, nested::USUAL_LIST, &is_span)

@@ -9,6 +9,7 @@ use crate::calls::undecided::{CONTRADICTION_KEY, UNDECIDED_KEY, UNREAD_KEY, is_o
 use crate::calls::{grpc_code_named, is_grpc_server_error};
 use crate::text::names::{plain_name, words_of};
 use crate::text::times::magnitude;
+use causet_checkers::beginning;
 use causet_checkers::history::Value;
 
 const HTTP: &str = "http.response.status_code";
@@ -75,7 +76,7 @@ fn status_word(value: &Value) -> Option<String> {
 }
 
 fn quoted(name: &str, value: &Value) -> String {
-    format!("`{name}` is {}", value.to_string().chars().take(60).collect::<String>())
+    format!("`{name}` is {}", beginning(&value.to_string(), 60))
 }
 
 /// Whether a status is a success or a failure without a list of values.

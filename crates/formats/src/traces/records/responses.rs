@@ -15,6 +15,7 @@ use crate::syntax::records::unwrapped;
 use crate::text::names::{field, fields, leaves};
 use crate::units::counted;
 use crate::{Reading, Source, json_text, json_value};
+use causet_checkers::beginning;
 use causet_checkers::history::Value;
 use std::collections::BTreeSet;
 
@@ -215,7 +216,7 @@ impl OtherDocuments {
 }
 
 fn excerpt(value: &Value) -> String {
-    json_text(value).chars().take(100).collect()
+    beginning(&json_text(value), 100).to_owned()
 }
 
 fn is_container(value: &Value) -> bool {

@@ -51,7 +51,7 @@ pub(crate) const LINK: &str = "otlp.link.";
 
 fn recognises(head: &[u8]) -> bool {
     let has = |name: &str| memchr::memmem::find(head, name.as_bytes()).is_some();
-    let starts = head.trim_ascii_start().first().is_some_and(|byte| b"{[\xef".contains(byte));
+    let starts = crate::stream::lines::begins_with_bracket(head);
     let other = ["localEndpoint", "parentId", "timestamp", "duration", "annotations", "kind", "name"];
     let named = other.iter().any(|name| has(&format!("\"{name}\"")));
     // Version 1, and the spans of JavaScript's SDK, are read as `span-json`.

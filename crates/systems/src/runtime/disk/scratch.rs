@@ -1,14 +1,14 @@
 //! The files of [spills](Spill). They have no name, so their space is freed when they are dropped or the process ends.
 
 use crate::node::database::{ScratchFile, Spill};
-use crate::runtime::secret::random_number;
 use crate::runtime::wal::read_at;
 use std::collections::BTreeMap;
-use std::fs::{self, File};
+use std::fs::File;
 use std::io::{self, Write};
 use std::ops::Range;
 use std::path::Path;
 use std::sync::Mutex;
+use tempfile::NamedTempFile;
 
 #[derive(Debug)]
 struct UnnamedFile {
@@ -25,9 +25,7 @@ pub(super) fn write(spill: Spill, folder: &Path) {
 
 impl UnnamedFile {
     fn create(folder: &Path, contents: impl Iterator<Item = (u64, Vec<u8>)>) -> io::Result<Self> {
-        let path = folder.join(format!("scratch-{:016x}", random_number()));
-        let mut file = File::options().read(true).write(true).create_new(true).open(&path)?;
-        fs::remove_file(path)?;
+        let mut file = NamedTempFile::with_prefix_in("scratch-", folder)?.into_file();
 
         let mut blocks = BTreeMap::new();
         let mut end = 0;

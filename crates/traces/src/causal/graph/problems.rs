@@ -5,6 +5,7 @@ use crate::causal::diagnose::{Diagnoses, TraceProblem};
 use crate::causal::recorded_clocks::Reader;
 use crate::store::{Any, SpanStore, Sym};
 use crate::trace_context::MalformedHeader;
+use causet_checkers::beginning;
 use foldhash::{HashMap, HashMapExt};
 
 /// Maximum number of characters of malformed text in a message.
@@ -70,7 +71,7 @@ fn described(store: &SpanStore, value: Any) -> String {
 
 /// The beginning of a text.
 fn quoted(text: &str) -> String {
-    let shown: String = text.chars().take(SHOWN).collect();
+    let shown = beginning(text, SHOWN);
     let more = if shown.len() < text.len() { "…" } else { "" };
     format!("{shown:?}{more}")
 }
