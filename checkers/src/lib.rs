@@ -55,7 +55,8 @@ pub use budget::Shrink;
 pub use doubt::Doubt;
 #[doc(hidden)]
 pub use query::{
-    Caveat, PlainHistory, PromiseError, Promised, PromisedHistory, SilentInstance, Surroundings, names, separate_starts,
+    Caveat, OFFSETS, PlainHistory, PromiseError, Promised, PromisedHistory, SilentInstance, Surroundings, names,
+    separate_starts,
 };
 pub use query::{ClockBounds, Clocks, CustomModel, HappensBefore, Prepared, Query, QueryError, Replay};
 #[doc(hidden)]

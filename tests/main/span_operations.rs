@@ -172,6 +172,12 @@ fn a_rule_expresses_a_conditional_write_and_the_words_of_its_status() {
 }
 
 #[test]
+fn all_rules_with_versions_say_where_they_begin() {
+    let only_reads = VERSIONED.replacen("first-version = 0\n", "", 1);
+    versioned_run(|span| span, "c", 2).gate(&only_reads).exits(2).says("needs `first-version`");
+}
+
+#[test]
 fn a_refusal_is_checked_and_a_failure_is_not() {
     let run = |word: &str| {
         let set = |id, data: &str| call(id, "set").with("zk.data", data);

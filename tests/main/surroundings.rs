@@ -109,3 +109,29 @@ fn a_violation_within_the_offsets_that_calls_allow_is_unknown() {
 fn processes_of_one_host_share_its_clock() {
     narrowly_stale_read("a").run("check spans.jsonl --model kv").exits(1);
 }
+
+/// A change runs across 5 ms, and the last result, seconds later, needs it to take effect only then.
+#[test]
+fn a_change_across_the_start_explains_nothing_after_it_has_returned() {
+    let run = |model: &str, calls: &[(&str, &str, Value, Value)]| {
+        let line_of = |(id, (function, key, input, output)): (u64, &(&str, &str, Value, Value))| {
+            let mut span = span(id + 1, 3, id * 1_000, id * 1_000 + 10);
+            let mut pairs = vec![("causet.op.f", json!(function)), ("causet.op.key", json!(key))];
+            pairs.extend([("causet.op.input", input.clone()), ("causet.op.output", output.clone())]);
+            pairs.retain(|(_, value)| !value.is_null() && value != "");
+            span["attributes"] = attributes(&pairs);
+            line("ann", "a", span)
+        };
+        let desk = Desk::with(&[("spans.jsonl", &String::from_iter((0..).zip(calls).map(line_of)))]);
+        desk.run(&format!("check spans.jsonl --since 2026-09-21T14:13:20.005Z --model {model}"))
+    };
+    let put = |value: &str| ("put", "k", json!(value), Value::Null);
+    let list = |value: &str| ("list", "", Value::Null, json!(format!(r#"{{"k": "{value}", "old": "x"}}"#)));
+    run("kv", &[put("first"), put("second"), list("second")]).exits(0);
+    run("kv", &[put("first"), put("second"), list("first")]).exits(1);
+
+    let enqueue = |element: &str| ("enqueue", "q", json!(element), Value::Null);
+    let dequeue = |element: &str| ("dequeue", "q", Value::Null, json!(element));
+    let again = [enqueue("a"), enqueue("b"), enqueue("a"), dequeue("b"), dequeue("a"), dequeue("a")];
+    run("fifo-queue", &again).exits(3).says_all(&["across `--since`"]);
+}

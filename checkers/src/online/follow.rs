@@ -56,6 +56,11 @@ impl Follower {
         Ok(Self { lenient: (skew > 0).then(|| with_slack(skew)).transpose()?.map(Box::new), ..with_slack(0)? })
     }
 
+    /// The difference between clocks that it allows for.
+    pub(super) fn skew(&self) -> i64 {
+        self.lenient.as_ref().map_or(0, |lenient| lenient.slack)
+    }
+
     /// Whether an operation should have been checked already.
     pub(super) fn is_late(&self, operation: &LiveOperation) -> bool {
         operation.call <= self.until

@@ -32,7 +32,7 @@ pub trait Reporter {
     fn has_exact_clocks(&self) -> bool {
         true
     }
-    /// By how many nanoseconds the user has said that clocks may differ.
+    /// By how many nanoseconds clocks may differ, as the user has said or the recording has shown so far.
     #[doc(hidden)]
     fn clock_uncertainty(&self) -> i64 {
         0

@@ -2,18 +2,28 @@
 
 use super::excuses::{Admitted, weigh};
 use super::{Prepared, Query};
+use crate::budget::Shrink;
 use crate::history::{
     Complete, Completion, History, HistoryBuilder, OPEN, Period, Placement, Recording, Status, Value,
 };
 use crate::properties::{Object, PropertyEntry, TimeUse, linearizability};
-use crate::verdict::{Counterexample, Verdict};
+use crate::verdict::{Cause, CauseKind, Counterexample, Verdict};
 use std::collections::BTreeMap;
+
+const CROSSING: &str = "a change ran across `--since`, and the results may need it to take effect after it had returned; choose \
+                        another start";
 
 impl Prepared<'_> {
     /// The verdict on the results of an object within a period. Counterexamples refer to the whole history.
-    pub(super) fn within(
+    /// `None` if they may only be due to what came before the period.
+    pub(super) fn within(&self, object: &Object, period: Period, property: &'static PropertyEntry) -> Option<Verdict> {
+        self.judge_excerpt(object, excerpt(self.history, &object.1, period)?, period, property)
+    }
+
+    fn judge_excerpt(
         &self,
         (key, indices): &Object,
+        excerpt: History,
         period: Period,
         property: &'static PropertyEntry,
     ) -> Option<Verdict> {
@@ -24,16 +34,21 @@ impl Prepared<'_> {
             start_deadline: whole.start_deadline.filter(|_| period.since.is_none()),
             ..whole.of_keys([key])
         };
-        let history = excerpt(self.history, indices, period)?.recorded(recording);
-        if self.inserts_again(indices, &history) {
-            return None;
-        }
+        let history = excerpt.recorded(recording);
         let query = Query { model: Some(self.entry.id), options: &self.options, ..self.query.clone() };
 
         let part = self.again(&history, &query).ok()?;
         let mut verdict = weigh(&part, property, part.settle(property), Admitted::OldStates, |outcome| outcome).verdict;
         if let Verdict::Violated(found) = &mut verdict {
-            found.iter_mut().for_each(|example| renumber(example, &history, indices));
+            // The other levels of a counter need a number for its start.
+            let has_old_states = self.entry.holds_one_value() || self.entry.insertion().is_some();
+            let allows_for_start = self.can_resume() && (property.id == linearizability::ENTRY.id || has_old_states);
+            if !allows_for_start || self.inserts_again(indices, &history) {
+                return None;
+            }
+            found.truncate(1);
+            found[0].partition = key.clone();
+            renumber(&mut found[0], &history, indices);
         }
         Some(verdict)
     }
@@ -61,21 +76,71 @@ impl Prepared<'_> {
         property: &'static PropertyEntry,
         verdict: Verdict,
     ) -> Verdict {
-        let crossing = &self.history.recording().crossing;
-        // The other levels of a counter need a number for its start.
-        let has_old_states = self.has_single_values() || self.entry.insertion().is_some();
-        let can_resume = self.can_resume() && (property.id == linearizability::ENTRY.id || has_old_states);
-        if crossing.is_empty() || property.time == TimeUse::None || !can_resume || !matches!(verdict, Verdict::Holds(_))
-        {
+        let has_crossing = !self.history.recording().crossing.is_empty();
+        if !has_crossing || property.time == TimeUse::None || !matches!(verdict, Verdict::Holds(_)) {
             return verdict;
         }
 
         let changes = object.1.iter().filter(|&&index| self.model.only_reads(self.history, index) == Ok(false));
-        let last = changes.filter_map(|&index| crossing.get(&self.history.position(index as usize)?)).max();
-        let since = last.map(|last| last.saturating_add(self.history.skew()).saturating_add(1));
-        let later = since.and_then(|_| self.within(object, Period { since, until: None }, property));
-        later.filter(|later| matches!(later, Verdict::Violated(_)) || later.limit().is_some()).unwrap_or(verdict)
+        let last = changes.filter_map(|&index| crossing_return(self.history, index)).max();
+        let Some(since) = last.map(|last| last.saturating_add(self.history.skew()).saturating_add(1)) else {
+            return verdict;
+        };
+
+        let later = match self.custom {
+            None => self.within(object, Period { since: Some(since), until: None }, property),
+            Some(_) => self.pass_since(object, since, property),
+        };
+        match later {
+            Some(Verdict::Holds(_)) => verdict,
+            Some(later) if matches!(later, Verdict::Violated(_)) || later.limit().is_some() => later,
+            _ if self.custom.is_none() && self.holds_as_returned(object, property) => verdict,
+            _ => Verdict::Unknown(Cause { kind: CauseKind::MissingData, detail: CROSSING.to_owned() }),
+        }
     }
+
+    /// Whether an object holds if each operation across the start took effect before its return.
+    fn holds_as_returned(&self, object: &Object, property: &'static PropertyEntry) -> bool {
+        let (history, mut builder) = (self.history, HistoryBuilder::new());
+        for (position, &index) in (0..).zip(&object.1) {
+            builder.set_position(position);
+            builder.set_fields(history.fields(index as usize).clone());
+            history.copy_to(&mut builder, index, |copy| {
+                if let Some(ret) = crossing_return(history, index) {
+                    (copy.ret, copy.completion) = (Some(ret.max(copy.call)), Completion::Ok(Value::Nil));
+                }
+            });
+        }
+        let returned = builder.finish().with_inferred_processes(|name| is_inferred(history, name));
+        matches!(self.judge_excerpt(object, returned, Period::default(), property), Some(Verdict::Holds(_)))
+    }
+
+    /// The verdict on the results from a time on, if they hold. Operations keep their indices, by which a custom model may know them.
+    fn pass_since(&self, (key, indices): &Object, since: i64, property: &'static PropertyEntry) -> Option<Verdict> {
+        let kept = Vec::from_iter(indices.iter().copied().filter(|&index| !has_ended(self.history, index, since)));
+        let is_early = |index: &u32| self.history.time_ns(*index as usize).is_some_and(|(call, _)| call < since);
+        let mut history = self.history.clone();
+        history.forget_outcomes(kept.iter().copied().filter(is_early));
+
+        let rest = self.variant(&history, vec![(key.clone(), kept)], self.model.clone());
+        let verdict = rest.judge_with(property, &*rest.model, Shrink::Off, &self.query.budget).verdict;
+        (!matches!(verdict, Verdict::Violated(_))).then_some(verdict)
+    }
+}
+
+/// When an operation returned that counts as pending, because it began before the recording's period.
+fn crossing_return(history: &History, index: u32) -> Option<i64> {
+    history.recording().crossing.get(&history.position(index as usize)?).copied()
+}
+
+/// Whether an operation had returned before a time, whatever the clocks are.
+fn has_ended(history: &History, index: u32, time: i64) -> bool {
+    let ret = history.time_ns(index as usize).map_or(history.operation(index).ret, |(_, ret)| ret);
+    crossing_return(history, index).unwrap_or(ret).saturating_add(history.skew()) < time
+}
+
+fn is_inferred(history: &History, process: &str) -> bool {
+    history.processes().find(process).is_some_and(|process| !history.orders_ties(process))
 }
 
 /// Some operations within a period. Positions are places in `indices`.
@@ -87,8 +152,7 @@ pub(super) fn excerpt(history: &History, indices: &[u32], period: Period) -> Opt
         let op = history.operation(index);
         let (call, ret) = history.time_ns(index as usize).unwrap_or((op.call, op.ret));
         let placement = period.place(call, ret);
-        let crossing = history.position(index as usize).and_then(|it| history.recording().crossing.get(&it));
-        if period.since.is_some_and(|since| crossing.unwrap_or(&ret).saturating_add(history.skew()) < since) {
+        if period.since.is_some_and(|since| has_ended(history, index, since)) {
             continue;
         }
 
@@ -110,8 +174,7 @@ pub(super) fn excerpt(history: &History, indices: &[u32], period: Period) -> Opt
         builder.set_fields(history.fields(index as usize).clone());
         builder.operation(operation).ok()?;
     }
-    let is_inferred = |name: &str| history.processes().find(name).is_some_and(|process| !history.orders_ties(process));
-    Some(builder.finish().with_inferred_processes(is_inferred))
+    Some(builder.finish().with_inferred_processes(|name| is_inferred(history, name)))
 }
 
 /// Gives the operations of a counterexample in an excerpt their original indices.

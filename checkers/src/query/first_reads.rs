@@ -10,7 +10,6 @@ use crate::budget::{Budget, Shrink};
 use crate::explain::words;
 use crate::history::commands::REMOVE;
 use crate::history::{History, OPEN, Status, Value};
-use crate::models::store::Store;
 use crate::models::{Access, AnyModel, FirstObservations, Options, Start};
 use crate::order::Sort;
 use crate::properties::{Object, Subject, linearizability};
@@ -33,7 +32,7 @@ struct Resolution {
 impl Prepared<'_> {
     /// Whether each object is one key or register.
     pub(super) fn has_single_values(&self) -> bool {
-        self.entry.holds_one_value() && self.query.per_key && !self.model.as_any().is::<Store>()
+        self.entry.holds_one_value() && self.query.per_key && !self.is_store()
     }
 
     /// The read of an object that only resolved its unknown start.
@@ -141,7 +140,7 @@ impl Prepared<'_> {
         let value = match start {
             Start::Absent => return None,
             Start::Holding(value) => value,
-            Start::Unknown => return Some(Arc::new(self.unknown_model(&(Value::Nil, Vec::new())))),
+            Start::Unknown => return Some(Arc::new(self.unknown_model(&*self.model, &(Value::Nil, Vec::new())))),
         };
         let model = self.entry.holding(value, Options(&self.options), self.has_deletes(indices));
         Some(model.expect("these options were accepted").into())

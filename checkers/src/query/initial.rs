@@ -2,14 +2,14 @@
 //!
 //! A read of a value that nobody wrote may have seen what was there before the recording began. So a violation is only
 //! excused, as unknown, if an initial value explains its key. Each model proposes the values that are legal
-//! for it; a value that stands for a lost or a failed update is not. Traces have [`super::starts`] instead, except for listings and
+//! for it; a value that stands for a lost or a failed update is not. Traces have [`super::starts`] instead, except for
 //! the levels that need a number for the start of a counter.
 
 use super::Prepared;
 use super::rounds::AFTER_VIOLATION;
 use crate::budget::{Budget, Shrink, Stop};
 use crate::history::Value;
-use crate::models::store::{CONTENTS, Store, first_contents};
+use crate::models::store::{CONTENTS, first_contents};
 use crate::models::{AnyModel, Guess, KeyModels, ModelEntry, Options};
 use crate::order::Sort;
 use crate::properties::{self, Decide, PropertyEntry};
@@ -72,8 +72,10 @@ impl Prepared<'_> {
             || outcome.engines.contains_key(crate::isolation::ENGINE);
         // Totals that differ, and overdrawn accounts, are wrong from every start.
         let is_certain = is_inferred || (self.entry.id == "bank" && outcome.is_by_invariants());
-        let is_store = self.model.as_any().is::<Store>();
-        let is_open = is_store && !self.query.start_is_known && Options(&self.options).get(CONTENTS.name).is_none();
+        let is_open = self.is_store()
+            && !self.starts_unknown()
+            && !self.query.start_is_known
+            && Options(&self.options).get(CONTENTS.name).is_none();
         let started = match is_open && !outcome.violated.is_empty() {
             true => self.with_one_start(property, (CONTENTS.name, first_contents), outcome),
             false => outcome.into(),
@@ -112,8 +114,7 @@ impl Prepared<'_> {
 
         // The store may not have been emptied. One value for all keys leaves none undecided, so it wins unless it explains less.
         let is_local = matches!(property.decide, Decide::EachObject(_));
-        let is_store = self.model.as_any().is::<Store>();
-        if is_store || self.objects.len() < 2 || !is_local && !self.needs_separate_starts(option) {
+        if self.is_store() || self.objects.len() < 2 || !is_local && !self.needs_separate_starts(option) {
             return with_one;
         }
         let separate = self.with_separate_starts(property, option, outcome);
@@ -227,7 +228,7 @@ impl Prepared<'_> {
         let budget = self.budget_of_guess();
         let default = self.entry.options.iter().find(|option| option.name == name).map(|option| option.default);
         // Any other value would be that of every key in a range.
-        let is_for_all = name != CONTENTS.name && self.model.as_any().is::<Store>();
+        let is_for_all = name != CONTENTS.name && self.is_store();
         let starts = starts.into_iter().filter(move |start| !is_for_all || is_unset(start));
         starts.filter(move |start| Some(&*start.to_string()) != default).filter_map(move |start| {
             let model = self.starting_with(name, &start)?;

@@ -44,6 +44,8 @@ mod younger;
 
 pub use clocks::{ClockBounds, Clocks};
 pub use custom::CustomModel;
+#[doc(hidden)]
+pub use excuses::OFFSETS;
 pub(crate) use excuses::unknown_change;
 pub use happens_before::HappensBefore;
 pub use initial::separate_starts;
@@ -61,7 +63,7 @@ use crate::budget::{Budget, Shrink};
 use crate::explain::{Style, text};
 use crate::history::{History, Value};
 use crate::isolation::IsolationAnalysis;
-use crate::models::store::{CONTENTS, Store};
+use crate::models::store::{CONTENTS, Store, first_contents};
 use crate::models::{self, AnyModel, KeyModels, Model, ModelEntry, Options, Unsupported};
 use crate::properties::{
     self, Decide, Object, PropertyEntry, Standing, Subject, invariants, linearizability, strongest,
@@ -268,13 +270,21 @@ pub(crate) fn prepare<'a>(history: &'a History, query: &'a Query<'a>) -> Result<
     let is_joined = history.joins_keys() && entry.has_option(CONTENTS.name);
     let mut objects =
         if query.per_key && entry.per_key && !is_joined { by_key(history) } else { vec![everything(history)] };
-    let mut recorded = Recorded::new(history, entry, &mut options, &mut objects);
+    let recorded = Recorded::new(history, entry, &mut options, &mut objects);
     let model = build(entry, Options(&options), history)?;
-    if let Some(store) = model.as_any().downcast_ref::<Store>().filter(|_| is_joined && query.per_key) {
-        objects = store.groups(history, &objects[0].1);
-        recorded.spread_doubts(&objects);
-    }
     let mut prepared = Prepared { options, recorded, ..Prepared::new(history, query, entry, model, objects) };
+
+    // The keys that only listings show join those listings, so the groups depend on this guess.
+    if prepared.starts_unknown()
+        && let Some(contents) = first_contents(&*prepared.model, history, &[]).pop()
+        && let Some(warm) = prepared.starting_with(CONTENTS.name, &contents)
+    {
+        prepared.model = warm;
+    }
+    if let Some(store) = prepared.model.as_any().downcast_ref::<Store>().filter(|_| is_joined && query.per_key) {
+        prepared.objects = store.groups(history, &prepared.objects[0].1);
+        prepared.recorded.spread_doubts(&prepared.objects);
+    }
 
     let mut own = prepared.redis_models(!prepared.is_start_open());
     if prepared.starts_unknown() && prepared.has_single_values() {
@@ -363,7 +373,7 @@ impl Prepared<'_> {
     #[doc(hidden)]
     pub fn groups(&self) -> Option<BTreeMap<u32, &Value>> {
         let members = self.objects.iter().flat_map(|(name, indices)| indices.iter().map(move |&index| (index, name)));
-        (self.model.as_any().is::<Store>() && self.history.joins_keys()).then(|| members.collect())
+        (self.is_store() && self.history.joins_keys()).then(|| members.collect())
     }
 
     /// Finds out which consistency levels hold: isolation levels for transactions, else those of single operations. A
@@ -387,7 +397,7 @@ impl Prepared<'_> {
         let mut outcome =
             match self.model.as_any().is::<KeyModels>() || self.starts_unknown() && self.has_single_values() {
                 true => self.unless_valid_if_empty(property, outcome, budget),
-                false if has_unknown_start => outcome,
+                false if has_unknown_start && !self.is_store() => outcome,
                 false => self.with_another_start(property, outcome),
             };
         if let Verdict::Violated(examples) = &mut outcome.verdict {

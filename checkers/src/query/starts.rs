@@ -60,11 +60,14 @@ impl Prepared<'_> {
 
     /// Whether a check can begin in the middle of the history. A custom model may know operations by their indices.
     pub(super) fn can_resume(&self) -> bool {
-        self.custom.is_none() && self.entry.can_start_unknown() && !self.model.as_any().is::<Store>()
+        self.custom.is_none() && self.entry.can_start_unknown()
     }
 
     /// The model of an object in an unknown state.
-    pub(super) fn unknown_model(&self, (key, indices): &Object) -> FromUnknown {
+    pub(super) fn unknown_model(&self, model: &dyn AnyModel, (key, indices): &Object) -> FromUnknown {
+        if let Some(store) = model.as_any().downcast_ref() {
+            return FromUnknown::of_store(store);
+        }
         if let Some(custom) = &self.custom {
             return FromUnknown::of(&*custom.build);
         }
@@ -76,11 +79,16 @@ impl Prepared<'_> {
         self.entry.starting_unknown(Options(&self.options), older).expect("these options were accepted")
     }
 
+    /// Whether its objects are groups of keys.
+    pub(super) fn is_store(&self) -> bool {
+        self.model.as_any().is::<Store>()
+    }
+
     /// The model in which some keys have their own.
     pub(super) fn with_models(&self, mut own: BTreeMap<Value, Arc<dyn AnyModel>>) -> Arc<dyn AnyModel> {
-        // `KeyModels` finds a model by the key of an operation, which may not be that of a single object or of a custom partition.
-        // All objects of a custom model then start unknown.
-        if self.objects.len() == 1 || self.custom.is_some() || own.is_empty() {
+        // `KeyModels` finds a model by the key of an operation, which may not be that of a single object, a group of keys or
+        // a custom partition. All objects then start unknown.
+        if self.objects.len() == 1 || self.custom.is_some() || self.is_store() || own.is_empty() {
             return own.pop_first().map_or_else(|| self.model.clone(), |(_, model)| model);
         }
         Arc::new(KeyModels { shared: self.model.clone(), own })
@@ -128,7 +136,7 @@ impl Prepared<'_> {
             return guessed;
         }
 
-        let unknown = Arc::new(self.unknown_model(object));
+        let unknown = Arc::new(self.unknown_model(subject.model, object));
         let stands = |verdict: &Verdict| match verdict {
             Verdict::Violated(found) => {
                 linearizability::lacks_order(&*unknown, self.history, &object.1, &found[0], budget)
@@ -138,8 +146,8 @@ impl Prepared<'_> {
         match self.younger().object(object) {
             // Older elements that nobody saw change nothing.
             None if self.is_queue() => return guessed,
-            // The states that an argument names must not be those of a guess.
-            None if !names_states(&guessed) && stands(&guessed) => return guessed,
+            // The states that an argument names must not be those of a guess. That of a store is what results show.
+            None if (self.is_store() || !names_states(&guessed)) && stands(&guessed) => return guessed,
             None => {}
             Some(rest) => {
                 if let Some(verdict) = self.decide_younger(&rest, &*unknown, &decide, &stands) {

@@ -64,7 +64,28 @@ fn versioned(value: Value, name: &str, version: i64) -> Value {
     Value::map([(Value::str("value"), value), (Value::str(name), Value::Int(version))])
 }
 
+/// Each of the keys `a`, `b` and `c` is missing, or has one of two values.
+fn entries(choices: usize) -> Value {
+    let chosen = [("a", choices % 3), ("b", choices / 3 % 3), ("c", choices / 9)];
+    let present = chosen.into_iter().filter(|(_, value)| *value > 0);
+    Value::list(present.map(|(key, value)| Value::list([Value::str(key), Value::Int(value as i64)])))
+}
+
 const CASES: &[Case] = &[
+    Case {
+        model: "kv",
+        options: &[],
+        call: |random, _| {
+            let up_to_c = Value::map([(Value::str("from"), Value::str("a")), (Value::str("to"), Value::str("c"))]);
+            match random.below(6) {
+                0 | 1 => change("multi-put", entries(pick(random, &[1, 2, 3, 4, 9]))),
+                2 => change("multi-delete", Value::list([Value::str(pick(random, &["a", "b"]))])),
+                3 => ("list", Value::Nil, entries(pick(random, &[0, 1, 4, 10, 13]))),
+                _ => ("list", up_to_c, entries(pick(random, &[0, 1, 2, 3, 4]))),
+            }
+        },
+        starts: || (1..27).map(|choices| vec![change("multi-put", entries(choices))]).chain([Vec::new()]).collect(),
+    },
     Case {
         model: "cas-register",
         options: &[],

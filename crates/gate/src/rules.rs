@@ -23,6 +23,7 @@ pub fn rules(loaded: &Loaded) -> Result<Vec<Rule>, Vec<InputError>> {
             }
         }
     }
+    let states_first_version = extract.rules.iter().any(|rule| rule.as_ref().first_version.is_some());
     for (at, rule) in extract.rules.iter().enumerate() {
         let (span, rule) = (rule.span(), rule.as_ref());
         let text = RuleText {
@@ -44,6 +45,12 @@ pub fn rules(loaded: &Loaded) -> Result<Vec<Rule>, Vec<InputError>> {
         if rule.span.is_none() && rule.service.is_none() && rule.kind.is_none() && rule.attributes.is_empty() {
             let message = "this rule matches every span; add span, service, kind or attributes";
             errors.push(loaded.error(&span, message));
+            continue;
+        }
+        // The versions of reads and writes would be one apart.
+        let has_versions = rule.roles.as_ref().is_some_and(|roles| roles.has_versions());
+        if has_versions && states_first_version && rule.first_version.is_none() {
+            errors.push(loaded.error(&span, "this rule has versions, so it needs `first-version` like the other one"));
             continue;
         }
         let has_roles = rule.roles.is_some() || rule.words.is_some() || rule.first_version.is_some();

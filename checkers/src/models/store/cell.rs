@@ -36,6 +36,17 @@ pub enum KeyOp {
     Versioned(Arc<versioned::Op>),
 }
 
+impl KeyOp {
+    /// Why a key refuses it, given the key's state in words.
+    pub(crate) fn obstacle(&self, state: impl FnOnce() -> String) -> String {
+        match self {
+            Self::Impossible => "is repeated in it, or is outside of its range or its limit".to_owned(),
+            Self::Absent => "was present".to_owned(),
+            _ => format!("was {}", state()),
+        }
+    }
+}
+
 impl Cell {
     /// `None` if the key is absent.
     pub(crate) fn value(&self) -> Option<&Value> {

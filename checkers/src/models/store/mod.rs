@@ -37,6 +37,8 @@ pub(crate) struct Store {
     zero_is_no_limit: bool,
     /// Whether every number that a deletion of several keys returned is an HTTP status.
     pub(crate) deletions_return_statuses: bool,
+    /// Whether some results limit the keys without naming a state: the count of a deletion, or a versioned key without its value.
+    pub(crate) is_vague: bool,
 }
 
 /// An operation of a [`Store`].
@@ -54,6 +56,23 @@ pub struct State {
     others: Cell,
 }
 
+impl Op {
+    /// The keys that it acts on, except those of its range that are not among `known`, which is in ascending order.
+    pub(crate) fn parts_among<'a, T>(&'a self, known: &'a [(Value, T)]) -> Vec<(&'a Value, &'a KeyOp)> {
+        let joint = match self {
+            Self::Key(key, op) => return vec![(key, op)],
+            Self::Joint(joint) => joint,
+        };
+        let mut parts: Vec<_> = joint.named.iter().map(|(key, op)| (key, op)).collect();
+        if let Some((range, op)) = &joint.rest {
+            let keys = known[range.places(known, |(key, _)| key)].iter().map(|(key, _)| key);
+            let is_other = |key: &&Value| joint.named.binary_search_by(|(own, _)| own.cmp(key)).is_err();
+            parts.extend(keys.filter(is_other).map(|key| (key, op)));
+        }
+        parts
+    }
+}
+
 impl State {
     fn cell(&self, key: &Value) -> &Cell {
         self.cells.binary_search_by(|(own, _)| own.cmp(key)).map_or(&self.others, |at| &self.cells[at].1)
@@ -66,21 +85,6 @@ impl State {
             (Err(at), false) => self.cells.insert(at, (key.clone(), cell)),
             (Err(_), true) => {}
         }
-    }
-
-    /// The keys that an operation acts on, except those of its range that were never written.
-    fn parts<'a>(&'a self, op: &'a Op) -> Vec<(&'a Value, &'a KeyOp)> {
-        let joint = match op {
-            Op::Key(key, op) => return vec![(key, op)],
-            Op::Joint(joint) => joint,
-        };
-        let mut parts: Vec<_> = joint.named.iter().map(|(key, op)| (key, op)).collect();
-        if let Some((range, op)) = &joint.rest {
-            let keys = self.cells[range.places(&self.cells, |(key, _)| key)].iter().map(|(key, _)| key);
-            let is_other = |key: &&Value| joint.named.binary_search_by(|(own, _)| own.cmp(key)).is_err();
-            parts.extend(keys.filter(is_other).map(|key| (key, op)));
-        }
-        parts
     }
 
     /// Whether the number of keys that a deletion reports is possible.
@@ -109,14 +113,17 @@ impl Store {
         let mut names: Vec<&Value> = given.iter().map(|(key, ..)| *key).collect();
         // A name in a map may stand for a number that only listings have.
         let (mut listed, mut zero_is_no_limit) = (BTreeSet::new(), false);
-        let mut deletions_return_statuses = true;
+        let (mut deletions_return_statuses, mut is_vague) = (true, false);
         for (index, op) in history.operations().iter().chain(history.failures()).enumerate() {
             if op.output.as_int().is_some() && matches!(history.function(index), "delete-range" | "multi-delete") {
                 deletions_return_statuses &= is_http_status(&op.output);
+                is_vague = true;
             }
             match history.function(index) {
                 "list" => {
                     let found = entries(&op.output, |_| false).unwrap_or_default();
+                    is_vague |= matches!(rule, Rule::Versioned(_))
+                        && found.iter().any(|(_, value, _)| value.is_none_or(Value::is_nil));
                     zero_is_no_limit |= !found.is_empty() && has_limit_zero(&op.input);
                     listed.extend(found.into_iter().map(|(key, ..)| key).filter(|key| key.is_number()).cloned());
                 }
@@ -141,6 +148,7 @@ impl Store {
             only: None,
             zero_is_no_limit,
             deletions_return_statuses,
+            is_vague,
         })
     }
 
@@ -213,7 +221,7 @@ impl Model for Store {
     }
 
     fn step(&self, state: &State, op: &Op, next: &mut Vec<State>) {
-        let parts = state.parts(op);
+        let parts = op.parts_among(&state.cells);
         let step = |&(key, op): &(_, _)| Some((key, self.rule.step(state.cell(key), op)?));
         if let Some(cells) = parts.iter().map(step).collect::<Option<Vec<(&Value, Cell)>>>()
             && state.has_count(op, &parts)
@@ -262,17 +270,12 @@ impl Model for Store {
     }
 
     fn obstacles(&self, state: &State, op: &Op) -> Vec<(Value, String)> {
-        let parts = state.parts(op);
+        let parts = op.parts_among(&state.cells);
         let is_miscounted = !state.has_count(op, &parts);
         let obstacle = |&(key, part): &(&Value, &KeyOp)| {
             let cell = state.cell(key);
-            let was = match part {
-                _ if is_miscounted || self.rule.step(cell, part).is_some() => return None,
-                KeyOp::Impossible => "is repeated in it, or is outside of its range or its limit".to_owned(),
-                KeyOp::Absent => "was present".to_owned(),
-                _ => format!("was {}", self.rule.describe(cell)),
-            };
-            Some((key.clone(), was))
+            let is_refused = !is_miscounted && self.rule.step(cell, part).is_none();
+            is_refused.then(|| (key.clone(), part.obstacle(|| self.rule.describe(cell))))
         };
         parts.iter().filter_map(obstacle).collect()
     }

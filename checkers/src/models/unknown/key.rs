@@ -57,7 +57,7 @@ impl UnknownKey {
     }
 
     /// What the key may be if it passes a test.
-    fn passing(&self, cell: &Cell, test: &Test) -> Vec<Cell> {
+    pub(super) fn passing(&self, cell: &Cell, test: &Test) -> Vec<Cell> {
         let clues = match cell {
             Cell::Is(state) => return Vec::from_iter(self.map.passes(state, test).then(|| cell.clone())),
             Cell::Unknown(clues) => clues,

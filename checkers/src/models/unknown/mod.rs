@@ -5,18 +5,21 @@
 //! | registers and keys | [`key`]: the value, or what it is not |
 //! | transactions, `list` | [`rows`]: the value of each row, and how each list ends |
 //! | queues and stacks | [`older`]: whether older elements are left |
+//! | keys with listings | [`store`]: each key, and what a range lacks |
 //! | `set`, `versioned-kv`, `lease` | their own state has room for it: [`Model::unknown`](super::Model::unknown) |
 //! | all others | nothing, until a result determines the state: [`Model::after`](super::Model::after) |
 
 mod key;
 mod older;
 mod rows;
+mod store;
 
 pub(crate) use older::OlderElements;
 
 use super::map::ConcurrentMap;
 use super::results::with_results;
 use super::semaphore::MOST_PERMITS;
+use super::store::Store;
 use super::{
     Access, AnyModel, BadOption, Call, FifoQueue, List, ListAppend, ModelEntry, MultiRegister, Options, PriorityQueue,
     Stack, Transitions, UnorderedQueue, Unsupported, erase,
@@ -28,6 +31,7 @@ use key::UnknownKey;
 use older::{Discipline, WithOlder};
 use rows::UnknownRows;
 use std::any::Any;
+use store::UnknownStore;
 
 /// A model whose initial state stands for all states. What it refuses is impossible from every start.
 pub(crate) struct FromUnknown {
@@ -43,6 +47,10 @@ impl FromUnknown {
     pub(crate) fn of(build: impl Fn() -> Box<dyn AnyModel>) -> Self {
         let searched = build();
         Self { is_exact: searched.has_unknown(), searched, plain: build() }
+    }
+
+    pub(crate) fn of_store(store: &Store) -> Self {
+        Self { searched: erase(UnknownStore(store.clone())), plain: Box::new(store.clone()), is_exact: !store.is_vague }
     }
 
     fn replay(&self, history: &History, order: &[u32], stop: &Stop) -> Result<Replayed, Refused> {

@@ -3,6 +3,8 @@
 use super::shapes::{Condition, Op, Outcome};
 use super::{State, VersionedKv};
 use crate::history::Value;
+use crate::models::Model;
+use crate::models::store::KeyOp;
 
 /// What results have revealed about a key whose value nobody has seen.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Hash)]
@@ -12,7 +14,11 @@ pub(super) struct Unseen {
 }
 
 impl State {
-    pub(super) fn unknown() -> Self {
+    pub(crate) fn is_unseen(&self) -> bool {
+        self.unseen.is_some()
+    }
+
+    pub(crate) fn unknown() -> Self {
         Self {
             value: Some(Value::Nil),
             version: Value::Nil,
@@ -25,6 +31,24 @@ impl State {
 }
 
 impl VersionedKv {
+    /// The states of an unseen key after its part of an operation on a store. A listing without values reveals nothing.
+    pub(crate) fn reveal(&self, state: &State, part: &KeyOp) -> Vec<State> {
+        let change = |value| Op::Change { value, condition: Condition::None, outcome: Outcome::Applied(None) };
+        let op = match part {
+            KeyOp::Absent => Op::Get(Some((Value::Nil, None))),
+            KeyOp::Holds(value) => Op::Get(Some((value.clone(), None))),
+            KeyOp::Present | KeyOp::AtVersion(_) => Op::Get(None),
+            KeyOp::Put(value) => change(Some(value.clone())),
+            KeyOp::Delete => change(None),
+            KeyOp::Versioned(op) => Op::clone(op),
+            KeyOp::Impossible | KeyOp::Map(_) => return Vec::new(),
+        };
+
+        let mut next = Vec::new();
+        self.step(state, &op, &mut next);
+        next
+    }
+
     /// Only a read and a change that succeeds can tell states apart, so the absent key and the value that they name stand for all.
     pub(super) fn step_unseen(&self, state: &State, unseen: &Unseen, op: &Op, next: &mut Vec<State>) {
         let (named, version) = match op {

@@ -131,7 +131,9 @@ impl<R: Reporter> Monitor<R> {
         let given: u64 = called.iter_mut().map(LiveOperation::count).sum();
 
         let violation = follower.follow(key, called, end);
-        let is_excused = matches!(violation, Ok(Some(_))) && self.losses_during(follower.begin, end).next().is_some();
+        let is_excused = matches!(violation, Ok(Some(_)))
+            && (self.losses_during(follower.begin, end).next().is_some()
+                || follower.skew() < self.reporter.clock_uncertainty());
         let skipped = if violation.is_ok() && !is_excused { follower.skipped().min(given) } else { given };
         self.counts.unchecked += skipped;
         self.counts.checked += given - skipped;

@@ -396,6 +396,7 @@ impl<R: Reporter> Monitor<R> {
         let mut levels = self.properties.iter().map(|name| properties::find(name));
         let uses_real_time = is_strict || levels.all(|level| level.is_some_and(|level| level.time != TimeUse::None));
 
+        let plausible = if self.hosts.len() > 1 && object.window.is_in_cache() { PLAUSIBLE_SKEW_NANOS } else { 0 };
         let doubts = self.doubts.iter().filter(|(database, _)| object.may_be_in(database.as_deref()));
         let losses = self.losses.iter().chain([&self.omissions]).chain(doubts.map(|(_, periods)| periods));
         Judging {
@@ -405,7 +406,7 @@ impl<R: Reporter> Monitor<R> {
             delay: self.delay,
             final_time: self.final_time,
             is_strict,
-            skew: if self.hosts.len() > 1 && object.window.is_in_cache() { PLAUSIBLE_SKEW_NANOS } else { 0 },
+            skew: self.reporter.clock_uncertainty().max(plausible),
             is_start_stated: is_stated && self.has_seen_start && !object.window.was_evicted(),
             uses_real_time,
             may_lack_first_writes: self.losses.is_none(),

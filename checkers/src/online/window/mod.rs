@@ -45,7 +45,7 @@ pub(super) struct Judging<'a, R: Reporter> {
     pub final_time: Option<i64>,
     /// Whether the only property is linearizability with exact clocks, so that overwritten values can be forgotten.
     pub is_strict: bool,
-    /// The difference between clocks that the checker allows for unasked. A cut must not rely on a closer order.
+    /// The difference between clocks that the checker allows for. A cut must not rely on a closer order.
     pub skew: i64,
     /// Whether the options state the start, and the monitor has seen everything since.
     pub is_start_stated: bool,

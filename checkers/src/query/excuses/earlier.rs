@@ -76,7 +76,7 @@ fn without_old_results(case: &Case<'_, '_>) -> Option<Verdict> {
         if old.kinds_in_one_place > 1 || old.is_opaque || !has_one_start && !old.operations.is_empty() {
             forgotten.extend(old.operations.into_iter().filter(|_| may_lag));
             if searches_states {
-                models.insert(object.0.clone(), Arc::new(check.unknown_model(object)));
+                models.insert(object.0.clone(), Arc::new(check.unknown_model(&*check.model, object)));
             }
         }
     }

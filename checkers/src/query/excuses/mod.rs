@@ -18,6 +18,7 @@ mod sampling;
 mod skew;
 
 pub(crate) use keyless::unknown_change;
+pub use offsets::OFFSETS;
 
 use super::{Prepared, SilentInstance, Surroundings};
 use crate::history::commands::PLAUSIBLE_SKEW_NANOS;

@@ -6,7 +6,9 @@ use crate::query::Query;
 use crate::verdict::Verdict;
 use std::cell::RefCell;
 
-const OFFSETS: &str = "it is violated by the recorded times, but not for all differences between the clocks that the calls \
+/// Why a violation is unknown if the clocks may explain it.
+#[doc(hidden)]
+pub const OFFSETS: &str = "it is violated by the recorded times, but not for all differences between the clocks that the calls \
                        between the hosts allow; if the clocks agree, pass `--clock-uncertainty 0`";
 
 /// Each clock that serves as the reference costs another check. Any of them is right; a near one only decides more.

@@ -5,6 +5,7 @@
 //! keeps receiving once, for up to `--max-delay`, unless a short run replays an old recording.
 
 use super::final_check::{FinalCheck, FinalVerdict, Undecided};
+use super::offsets::RecentOffsets;
 use super::reports::{Reports, why_unknown, without_counterexample};
 use super::summary::CheckSummary;
 use crate::counters::Counters;
@@ -17,13 +18,13 @@ use causet_checkers::{Doubt, Promised, PromisedHistory, models};
 use causet_formats::{ReadOptions, json_value};
 use causet_pipeline::journal::wall_time;
 use causet_pipeline::plan::Plan;
-use causet_pipeline::{CheckOptions, attribute_doubt};
+use causet_pipeline::{CheckOptions, OperationOrder, attribute_doubt};
 use causet_report::outcome::{InputError, Report};
 use causet_traces::extract::{Activity, CommandNumbers, Extraction, Rule, Scope, Sequences, Stream, extraction};
 use causet_traces::store::SpanStore;
 use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
-use std::sync::atomic::{AtomicBool, Ordering};
+use std::sync::atomic::{AtomicBool, AtomicI64, Ordering};
 use std::time::{Duration, Instant};
 
 const LINEARIZABLE: &str = "linearizable";
@@ -57,6 +58,8 @@ pub(super) struct Consistency {
     attribute_doubt: Option<String>,
     /// Shared with [`Reports`].
     has_numerals: Arc<AtomicBool>,
+    proven_skew: Arc<AtomicI64>,
+    offsets: RecentOffsets,
     /// The processes that were heard from soon after the start.
     early_activity: BTreeMap<String, Activity>,
     sequences: Sequences,
@@ -111,7 +114,7 @@ impl Consistency {
 
         let reports =
             Reports::new(CheckOptions { steps: options.steps.or(Some(STEPS)), is_segment: true, ..options.clone() });
-        let has_numerals = Arc::clone(&reports.has_numerals);
+        let (has_numerals, proven_skew) = (Arc::clone(&reports.has_numerals), Arc::clone(&reports.proven_skew));
         // Without real time, the order within each process relates the keys.
         let is_per_key = !reports.has_exact_clocks()
             || options.property_ids().filter_map(properties::find).any(|it| it.time == TimeUse::None);
@@ -133,6 +136,8 @@ impl Consistency {
             reading: Arc::default(),
             attribute_doubt: None,
             has_numerals,
+            proven_skew,
+            offsets: RecentOffsets::new(delay),
             early_activity: BTreeMap::new(),
             sequences: Sequences::default(),
             numbers: CommandNumbers::new(models::Options(&options.model_options)),
@@ -238,7 +243,7 @@ impl Consistency {
     }
 
     /// Adds the operations of some spans.
-    pub(super) fn add(&mut self, spans: &SpanStore, now: Instant) {
+    pub(super) fn add(&mut self, spans: &Arc<SpanStore>, now: Instant) {
         if let Some(check) = &mut self.final_check {
             check.add(spans, now);
         }
@@ -258,6 +263,11 @@ impl Consistency {
         self.summary.omitted_reads += omitted;
         self.summary.weak += weak;
         self.summary.never_checked += never_checked;
+        // Otherwise, the user has said how the clocks differ.
+        if self.options.order == OperationOrder::default() {
+            let operations = (0..history.len()).filter_map(|index| history.position(index));
+            self.offsets.add(spans, operations.map(|span| span as usize));
+        }
         self.monitor.add(&history, |span| spans.span(span as usize).id(), now);
         if extracted.is_sampled && !self.options.lenient {
             self.monitor.miss(now);
@@ -324,8 +334,15 @@ impl Consistency {
         losses
     }
 
+    /// Tells the check how much the clocks may differ. At the end of a run, it must not wait for the next measurement.
+    fn measure_clocks(&mut self, now: Instant, is_end: bool) {
+        self.proven_skew.store(self.offsets.largest(now, is_end), Ordering::Relaxed);
+    }
+
     /// Checks what has changed, and returns violations, corrections and new errors.
     pub(super) fn judge(&mut self, now: Instant) -> Vec<Report> {
+        self.measure_clocks(now, false);
+
         // An operation that is not understood may have had any effect, like one that is lost.
         let unread = self.attribute_doubt.as_deref().map(|doubt| Loss::new(i64::MIN, OPEN, doubt));
         let losses = self.losses().into_iter().chain(self.stream.loss_between_hosts()).chain(unread).collect();
@@ -411,6 +428,8 @@ impl Consistency {
 
     /// Ends the check, and checks the operations that are left. `publish` gets the violations among them.
     pub(super) fn finish(&mut self, now: Instant, mut publish: impl FnMut(&Report)) -> CheckSummary {
+        self.measure_clocks(now, true);
+
         // Operations that are valid need not settle: a run may be shorter than the delay.
         let is_complete = self.is_replay(now) || self.has_timed_out && self.monitor.would_hold(now - self.began);
         let settled = if is_complete { OPEN } else { self.settled_time(now) };
@@ -516,7 +535,7 @@ mod tests {
                     attributes,
                     ..NewSpan::default()
                 });
-                checks.add(&builder.finish(), now);
+                checks.add(&builder.finish().into(), now);
             }
             reports.extend(checks.judge(now));
         }
@@ -557,7 +576,7 @@ mod tests {
                     attributes,
                     ..NewSpan::default()
                 });
-                checks.add(&builder.finish(), at(second));
+                checks.add(&builder.finish().into(), at(second));
             }
             assert!(checks.judge(at(second)).is_empty());
         }

@@ -202,7 +202,7 @@ impl Watch {
             live.resume(&Tail { spans: spans(&calls[..before(from)]), is_whole: true }, judged_until);
         }
         for time in (from..until).step_by(TICK as usize) {
-            live.add(&spans(&calls[before(time)..before(time + TICK)]), at(time));
+            live.add(&spans(&calls[before(time)..before(time + TICK)]).into(), at(time));
             live.judge(at(time)).iter().for_each(|report| self.note(report));
         }
 
@@ -350,13 +350,13 @@ fn a_timeout_waits_only_for_what_looks_wrong() {
         let timeout = begin + Duration::from_millis(TICK);
         let mut live = Consistency::new(&options("linearizable"), Duration::from_millis(DELAY), &Arc::default(), begin);
         live.began_at = EPOCH_NANOS as i64;
-        live.add(&spans(&[Call::serial(1, "SET k 1", None), Call::serial(3, "GET k", Some(found))]), timeout);
+        live.add(&spans(&[Call::serial(1, "SET k 1", None), Call::serial(3, "GET k", Some(found))]).into(), timeout);
         assert!(live.judge(timeout).is_empty());
         assert_eq!(live.time_out(timeout), Duration::from_millis(waits));
 
         let end = timeout + Duration::from_millis(waits);
         if has_late_delete {
-            live.add(&spans(&[Call::serial(2, "DEL k", None)]), end);
+            live.add(&spans(&[Call::serial(2, "DEL k", None)]).into(), end);
         }
         live.judge(end);
         let summary = live.finish(end, |_| {});
@@ -443,9 +443,9 @@ fn a_missing_parent_never_gives_a_plain_pass() {
         if is_long {
             live.omit_final_check(Undecided::TooManySpans);
         }
-        live.add(&span(1, 0, &[("causet.op.f", "write"), ("causet.op.input", "1")]), begin);
-        live.add(&span(2, 0, &[("causet.op.f", "read"), ("causet.op.output", "1")]), begin);
-        live.add(&span(3, parent, &[]), begin);
+        live.add(&span(1, 0, &[("causet.op.f", "write"), ("causet.op.input", "1")]).into(), begin);
+        live.add(&span(2, 0, &[("causet.op.f", "read"), ("causet.op.output", "1")]).into(), begin);
+        live.add(&span(3, parent, &[]).into(), begin);
 
         let ruling = ruling(&live.finish(begin + Duration::from_millis(2 * DELAY), |_| {}));
         assert_eq!(ruling.answer(), Some(expected), "{parent}, {is_long}");

@@ -10,6 +10,7 @@ mod consistency;
 #[cfg(test)]
 mod equality;
 mod final_check;
+mod offsets;
 mod onsets;
 mod reports;
 mod summary;

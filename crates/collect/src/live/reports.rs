@@ -5,11 +5,11 @@ use causet_checkers::history::{History, Recording, Value};
 use causet_checkers::models::{self, ModelEntry};
 use causet_checkers::online::Reporter;
 use causet_checkers::verdict::Verdict;
-use causet_checkers::{Clocks, Doubt};
+use causet_checkers::{ClockBounds, Clocks, Doubt, OFFSETS};
 use causet_pipeline::{CheckOptions, Context, Data, OperationOrder};
 use causet_report::outcome::{Answer, CheckResult, Circumstances, InputAccount, Report, Unknown};
 use std::sync::Arc;
-use std::sync::atomic::{AtomicBool, Ordering};
+use std::sync::atomic::{AtomicBool, AtomicI64, Ordering};
 
 /// The kind of cause for a key that is valid so far, but no pass. Its check goes on.
 const UNKNOWN_VALUE: &str = "unknown-value";
@@ -21,11 +21,33 @@ pub(super) struct Reports {
     options: CheckOptions,
     /// [`Recording::has_numerals`] of the stream so far.
     pub(super) has_numerals: Arc<AtomicBool>,
+    /// By how many nanoseconds the calls between hosts allow their clocks to differ.
+    pub(super) proven_skew: Arc<AtomicI64>,
 }
 
 impl Reports {
     pub(super) fn new(options: CheckOptions) -> Self {
-        Self { options, has_numerals: Arc::default() }
+        Self { options, has_numerals: Arc::default(), proven_skew: Arc::default() }
+    }
+
+    /// The report of `causet check`, but unknown if the clocks that the calls allow may explain a violation.
+    fn despite_offsets(&self, data: &Data) -> Report {
+        // What was received is judged even if the collector is to stop.
+        let check = |options: &CheckOptions| causet_pipeline::check(data, options, &Context::default());
+        let is_violated = |result: &CheckResult| result.answer == Answer::Violated;
+        let mut report = check(&self.options);
+        let difference = self.proven_skew.load(Ordering::Relaxed);
+        if difference == 0 || !report.results.iter().any(is_violated) {
+            return report;
+        }
+
+        let order = OperationOrder::Times(Clocks::Within(ClockBounds { difference, processes: Vec::new() }));
+        let lenient = check(&CheckOptions { order, ..self.options.clone() });
+        for (result, other) in report.results.iter_mut().zip(lenient.results).filter(|(result, _)| is_violated(result))
+        {
+            *result = if is_violated(&other) { other } else { withdrawn(result, OFFSETS) };
+        }
+        report
     }
 }
 
@@ -54,8 +76,7 @@ impl Reporter for Reports {
             Recording { has_numerals: self.has_numerals.load(Ordering::Relaxed), ..history.recording().clone() };
         data.histories.push((0, history.recorded(recording)));
 
-        // What was received is judged even if the collector is to stop.
-        let mut report = causet_pipeline::check(&data, &self.options, &Context::default());
+        let mut report = self.despite_offsets(&data);
         for result in report.results.iter_mut().filter(|result| is_withheld && result.answer == Answer::Holds) {
             result.answer = Answer::Unknown;
             result.cause =
@@ -102,7 +123,9 @@ impl Reporter for Reports {
     }
 
     fn clock_uncertainty(&self) -> i64 {
-        let OperationOrder::Times(Clocks::Within(bounds)) = &self.options.order else { return 0 };
+        let OperationOrder::Times(Clocks::Within(bounds)) = &self.options.order else {
+            return self.proven_skew.load(Ordering::Relaxed);
+        };
         bounds.processes.iter().map(|(_, most)| *most).fold(bounds.difference, i64::max)
     }
 
@@ -112,18 +135,19 @@ impl Reporter for Reports {
         let operations = violated().flat_map(|result| &result.counterexamples).flat_map(|example| &example.operations);
         let end = operations.filter_map(|operation| operation.return_ns.or(operation.call_ns)).max();
         let why = "an operation arrived later that may explain the violation; `causet check` judges the store";
-        let unknown = |result: &CheckResult| CheckResult {
-            answer: Answer::Unknown,
-            cause: Some(Unknown::new("missing-data", why)),
-            counterexamples: Vec::new(),
-            fingerprint: String::new(),
-            ..result.clone()
-        };
-        Some((
-            model,
-            end.unwrap_or(i64::MIN),
-            Report { results: violated().map(unknown).collect(), ..Report::new("check") },
-        ))
+        let results = violated().map(|result| withdrawn(result, why)).collect();
+        Some((model, end.unwrap_or(i64::MIN), Report { results, ..Report::new("check") }))
+    }
+}
+
+/// A violation as an unknown verdict.
+fn withdrawn(result: &CheckResult, why: &str) -> CheckResult {
+    CheckResult {
+        answer: Answer::Unknown,
+        cause: Some(Unknown::new("missing-data", why)),
+        counterexamples: Vec::new(),
+        fingerprint: String::new(),
+        ..result.clone()
     }
 }
 

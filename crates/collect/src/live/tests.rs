@@ -40,7 +40,7 @@ fn judge(model: &str, copies: usize, requests: &[&[Operation]]) -> (Vec<CheckRes
     let (counters, mut now, mut results) = (Arc::default(), Instant::now(), Vec::new());
     let mut checks = Consistency::new(&options, DELAY, &counters, now);
     for (number, operations) in (1..).zip(requests) {
-        (0..copies).for_each(|_| checks.add(&spans(number * 1000, operations), now));
+        (0..copies).for_each(|_| checks.add(&spans(number * 1000, operations).into(), now));
         for _ in 0..ROUNDS {
             now += CHECK_PERIOD;
             for report in checks.judge(now) {
@@ -110,4 +110,68 @@ fn elements_from_before_the_start_accuse_nobody() {
     assert!(run("counter", &[&start, &start, &sums(103), &end, &end]).is_empty());
     let results = run("counter", &[&start, &start, &sums(102), &end, &end]);
     assert_one_violation(&results, "`read` returned 102, but the state was 103");
+}
+
+/// A call of 5 ms from a host, and the span of its server. The clock of the host `fast` is 30 ms ahead.
+fn served(id: u64, host: &str, function: &str, value: i64, millisecond: u64) -> [SpanStore; 2] {
+    let time = |milliseconds: u64| milliseconds * 1_000_000 + id;
+    let (mut client, mut server) = (StoreBuilder::new(), StoreBuilder::new());
+
+    let side = if function == "put" || function == "add" { "causet.op.input" } else { "causet.op.output" };
+    let pairs = [
+        (client.string("causet.op.f"), Any::Str(client.string(function))),
+        (client.string("causet.op.key"), Any::Str(client.string("x"))),
+        (client.string(side), Any::Int(value)),
+    ];
+    let (attributes, resource) =
+        (client.rows(&pairs), client.resource_of(&[("service.name", host), ("host.name", host)]));
+    let start = time(millisecond + if host == "fast" { 30 } else { 0 });
+    let call = NewSpan { trace_id: id.into(), id, kind: 3, start, end: start + 5_000_000, ..NewSpan::default() };
+    client.span(NewSpan { attributes, resource, ..call });
+
+    let resource = server.resource_of(&[("service.name", "store"), ("host.name", "store")]);
+    let (start, end) = (time(millisecond + 1), time(millisecond + 4));
+    server.span(NewSpan {
+        trace_id: id.into(),
+        id: id + 100,
+        parent: id,
+        kind: 2,
+        resource,
+        start,
+        end,
+        ..NewSpan::default()
+    });
+    [client.finish(), server.finish()]
+}
+
+#[test]
+fn a_clock_that_calls_prove_to_be_ahead_makes_no_read_stale() {
+    for (model, change, read, changed) in [("kv", "put", "get", 2), ("counter", "add", "read", 3)] {
+        // The host `fast` reads the old value, 10 ms before it is changed or long after.
+        for (read_at, expected) in [(8_990, 0), (9_500, 1)] {
+            let calls = [
+                ("exact", change, 1, 5_000),
+                ("fast", read, 1, 6_000),
+                ("exact", read, 1, 8_000),
+                ("fast", read, 1, read_at),
+                ("exact", change, 2, 9_000),
+                ("exact", read, changed, 12_000),
+            ];
+
+            let options = CheckOptions { model: Some(model.to_owned()), ..CheckOptions::default() };
+            let (began, mut violations) = (Instant::now(), 0);
+            let mut checks = Consistency::new(&options, DELAY, &Arc::default(), began);
+            for millisecond in (0..20_000).step_by(10) {
+                let now = began + Duration::from_millis(millisecond);
+                for (id, (host, function, value, _)) in (1..).zip(calls).filter(|(_, call)| call.3 == millisecond) {
+                    served(id, host, function, value, millisecond)
+                        .into_iter()
+                        .for_each(|it| checks.add(&it.into(), now));
+                }
+                let results = checks.judge(now).into_iter().flat_map(|report| report.results);
+                violations += results.filter(|result| result.answer == Answer::Violated).count();
+            }
+            assert_eq!(violations, expected, "{model}, read at {read_at}");
+        }
+    }
 }

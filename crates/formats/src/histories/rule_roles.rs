@@ -19,6 +19,13 @@ use std::collections::BTreeMap;
 #[serde(transparent)]
 pub struct AttributeRoles(BTreeMap<String, Role>);
 
+impl AttributeRoles {
+    /// Whether `first-version` matters to them.
+    pub fn has_versions(&self) -> bool {
+        self.0.values().any(|role| matches!(role, Role::Version | Role::IfVersion))
+    }
+}
+
 /// `words` of a rule.
 #[derive(Clone, Debug, Deserialize, Serialize)]
 #[serde(transparent)]
