@@ -17,40 +17,38 @@ impl Prepared<'_> {
     /// The verdict on the results of an object within a period. Counterexamples refer to the whole history.
     /// `None` if they may only be due to what came before the period.
     pub(super) fn within(&self, object: &Object, period: Period, property: &'static PropertyEntry) -> Option<Verdict> {
-        self.judge_excerpt(object, excerpt(self.history, &object.1, period)?, period, property)
+        let (key, indices) = object;
+        let history = self.as_excerpt(key, excerpt(self.history, indices, period)?, period);
+        let mut verdict = self.judge_excerpt(&history, property)?;
+        let Verdict::Violated(found) = &mut verdict else { return Some(verdict) };
+
+        // The other levels of a counter need a number for its start.
+        let has_old_states = self.entry.holds_one_value() || self.entry.insertion().is_some();
+        let allows_for_start = self.can_resume() && (property.id == linearizability::ENTRY.id || has_old_states);
+        if !allows_for_start || self.inserts_again(indices, &history) {
+            return None;
+        }
+        found.truncate(1);
+        found[0].partition = key.clone();
+        renumber(&mut found[0], &history, indices);
+        Some(verdict)
     }
 
-    fn judge_excerpt(
-        &self,
-        (key, indices): &Object,
-        excerpt: History,
-        period: Period,
-        property: &'static PropertyEntry,
-    ) -> Option<Verdict> {
+    /// Gives the operations of one object within a period their recording.
+    fn as_excerpt(&self, key: &Value, operations: History, period: Period) -> History {
         let whole = self.history.recording();
-        let recording = Recording {
+        operations.recorded(Recording {
             is_excerpt: true,
             since: period.since.or(whole.since),
             start_deadline: whole.start_deadline.filter(|_| period.since.is_none()),
             ..whole.of_keys([key])
-        };
-        let history = excerpt.recorded(recording);
-        let query = Query { model: Some(self.entry.id), options: &self.options, ..self.query.clone() };
+        })
+    }
 
-        let part = self.again(&history, &query).ok()?;
-        let mut verdict = weigh(&part, property, part.settle(property), Admitted::OldStates, |outcome| outcome).verdict;
-        if let Verdict::Violated(found) = &mut verdict {
-            // The other levels of a counter need a number for its start.
-            let has_old_states = self.entry.holds_one_value() || self.entry.insertion().is_some();
-            let allows_for_start = self.can_resume() && (property.id == linearizability::ENTRY.id || has_old_states);
-            if !allows_for_start || self.inserts_again(indices, &history) {
-                return None;
-            }
-            found.truncate(1);
-            found[0].partition = key.clone();
-            renumber(&mut found[0], &history, indices);
-        }
-        Some(verdict)
+    fn judge_excerpt(&self, excerpt: &History, property: &'static PropertyEntry) -> Option<Verdict> {
+        let query = Query { model: Some(self.entry.id), options: &self.options, ..self.query.clone() };
+        let part = self.again(excerpt, &query).ok()?;
+        Some(weigh(&part, property, part.settle(property), Admitted::OldStates, |outcome| outcome).verdict)
     }
 
     /// Whether an excerpt inserts an element that was also inserted before it. Older elements are taken to be different.
@@ -102,8 +100,7 @@ impl Prepared<'_> {
     /// Whether an object holds if each operation across the start took effect before its return.
     fn holds_as_returned(&self, object: &Object, property: &'static PropertyEntry) -> bool {
         let (history, mut builder) = (self.history, HistoryBuilder::new());
-        for (position, &index) in (0..).zip(&object.1) {
-            builder.set_position(position);
+        for &index in &object.1 {
             builder.set_fields(history.fields(index as usize).clone());
             history.copy_to(&mut builder, index, |copy| {
                 if let Some(ret) = crossing_return(history, index) {
@@ -112,7 +109,8 @@ impl Prepared<'_> {
             });
         }
         let returned = builder.finish().with_inferred_processes(|name| is_inferred(history, name));
-        matches!(self.judge_excerpt(object, returned, Period::default(), property), Some(Verdict::Holds(_)))
+        let returned = self.as_excerpt(&object.0, returned, Period::default());
+        matches!(self.judge_excerpt(&returned, property), Some(Verdict::Holds(_)))
     }
 
     /// The verdict on the results from a time on, if they hold. Operations keep their indices, by which a custom model may know them.
