@@ -112,6 +112,15 @@ fn a_report_shows_the_last_faults_before_the_violation() {
 }
 
 #[test]
+fn a_report_keeps_the_early_faults_of_a_planned_run() {
+    let desk = Desk::new();
+    let command = "simulate raft --mutant ack-before-commit --faults partition,crash --seed 1 --ops 300 --out out";
+    // The first three of its five faults precede the last four lines.
+    let early = ["crash for 0.905 s", "partition for 1.103 s", "crash for 0.224 s", "2 earlier (-v shows all)"];
+    desk.run(&format!("{command} --limit 2")).exits(1).says_all(&early);
+}
+
+#[test]
 fn the_bugs_that_storms_found_in_the_algorithms_stay_fixed() {
     for run_file in [
         // A follower's answer to a heartbeat of an earlier term confirmed the reads of the present one.

@@ -178,6 +178,12 @@ impl Experiment {
         schedule
     }
 
+    /// The same experiment with exactly these fault windows. It keeps its spare servers.
+    pub(crate) fn with_schedule(&self, schedule: Schedule) -> Self {
+        let cluster = self.cluster();
+        Self { faults: FaultChoice::Windows(schedule, cluster.servers > cluster.members), ..self.clone() }
+    }
+
     /// The configuration for the simulator.
     pub fn config(&self, recording: Recording) -> SimConfig {
         SimConfig {

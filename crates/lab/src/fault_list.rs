@@ -164,8 +164,7 @@ impl FaultList {
             while let Some(window) = schedule.windows.iter().position(|of| self.removed.contains(&of.fault)) {
                 schedule = schedule.without(window);
             }
-            let cluster = experiment.cluster();
-            experiment.faults = FaultChoice::Windows(schedule, cluster.servers > cluster.members);
+            experiment = experiment.with_schedule(schedule);
         }
         experiment
     }

@@ -125,7 +125,7 @@ impl Trials<'_> {
             }
         }
 
-        let tidy = with_schedule(&best.experiment, Schedule { windows });
+        let tidy = best.experiment.with_schedule(Schedule { windows });
         let shorter = self.time_of_violation(&best.run).and_then(|time_ns| ending_at(&tidy, time_ns));
         let tidy = shorter.unwrap_or(tidy);
         if tidy.schedule().windows.len() == schedule.windows.len() {
@@ -136,10 +136,13 @@ impl Trials<'_> {
 }
 
 /// A storm that has only these phases, and as many operations in a second as before.
+///
+/// It is never longer than before, since the user may have specified the duration or the number of operations.
 fn reenacting(experiment: &Experiment, phases: &[PhaseRecord], from_ns: u64) -> Option<Experiment> {
     let FaultChoice::Drawn(kinds, FaultStyle::Storm(storm)) = &experiment.faults else { return None };
-    let active_ns = from_ns + 2 * (phases.last()?.start_ns - phases.first()?.start_ns) + SECOND;
-    let operations = experiment.operations as f64 * active_ns as f64 / experiment.active_ns as f64;
+    let ample_ns = from_ns + 2 * (phases.last()?.start_ns - phases.first()?.start_ns) + SECOND;
+    let active_ns = ample_ns.min(experiment.active_ns);
+    let operations = experiment.operations as f64 * (active_ns as f64 / experiment.active_ns as f64);
 
     let storm = Storm { reenactment: Some(Reenactment { phases: phases.to_vec(), from_ns }), ..storm.clone() };
     let faults = FaultChoice::Drawn(kinds.clone(), FaultStyle::Storm(storm));
@@ -177,12 +180,7 @@ fn without_phases(experiment: &Experiment, first: usize, count: usize) -> Option
     if removed.is_empty() {
         return None;
     }
-    Some(with_schedule(experiment, removed.rev().fold(schedule, |schedule, window| schedule.without(window))))
-}
-
-fn with_schedule(experiment: &Experiment, schedule: Schedule) -> Experiment {
-    let cluster = experiment.cluster();
-    Experiment { faults: FaultChoice::Windows(schedule, cluster.servers > cluster.members), ..experiment.clone() }
+    Some(experiment.with_schedule(removed.rev().fold(schedule, |schedule, window| schedule.without(window))))
 }
 
 /// The same run without the operations and faults that begin after a time; `None` if its operations are still drawn, or
@@ -204,4 +202,23 @@ pub(super) fn ending_at(experiment: &Experiment, time_ns: u64) -> Option<Experim
         }
     }
     Some(shorter)
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use crate::Specified;
+    use causet_systems::algorithms;
+
+    #[test]
+    fn a_reenactment_keeps_within_the_duration_and_the_operations() {
+        let specified = Specified { active_ns: Some(2 * SECOND), operations: Some(50), ..Specified::default() };
+        let storm = Experiment::new(algorithms::by_id("raft").unwrap(), 2).with_storm(&specified);
+        let (run, _) = attempt(&storm);
+
+        let whole = reenacting(&storm, &run.phases, FIRST_START).unwrap();
+        assert_eq!((whole.active_ns, whole.operations), (2 * SECOND, 50));
+        let last = reenacting(&storm, &run.phases[run.phases.len() - 1..], FIRST_START).unwrap();
+        assert_eq!((last.active_ns, last.operations), (FIRST_START + SECOND, 38));
+    }
 }

@@ -63,15 +63,12 @@ pub fn shrink_while(experiment: &Experiment, has_time: &dyn Fn() -> bool) -> Exp
 
 /// Gives the faults and the operations the times that they had in a run, as far as it still fails then.
 fn with_fixed_times(experiment: &Experiment, run: &Run, trials: &mut Trials<'_>) -> Experiment {
-    let cluster = experiment.cluster();
-    let faults = FaultChoice::Windows(experiment.schedule(), cluster.servers > cluster.members);
-    let mut best = Experiment { faults, ..experiment.clone() };
+    let mut best = experiment.with_schedule(experiment.schedule());
 
     // Otherwise the faults would move with each removed operation.
     if experiment.system.triggers_count_operations() {
         let windows = run.faults.iter().filter_map(at_fixed_time).collect();
-        let pinned = Experiment { faults: FaultChoice::Windows(Schedule { windows }, false), ..best.clone() };
-        if let Some(pinned) = trials.failing(pinned) {
+        if let Some(pinned) = trials.failing(best.with_schedule(Schedule { windows })) {
             best = pinned.experiment;
         }
     }
@@ -104,11 +101,11 @@ fn at_fixed_time(record: &FaultRecord) -> Option<Window> {
 }
 
 fn fewer_windows(best: Experiment, fails: &mut impl FnMut(&Experiment) -> bool) -> Experiment {
-    let FaultChoice::Windows(schedule, spare) = &best.faults else { return best };
+    let FaultChoice::Windows(schedule, _) = &best.faults else { return best };
     let with = |kept: &[WindowId]| {
         let left_out = (0..schedule.windows.len()).rev().filter(|window| !kept.contains(window));
         let fewer = left_out.fold(schedule.clone(), |schedule, window| schedule.without(window));
-        Experiment { faults: FaultChoice::Windows(fewer, *spare), ..best.clone() }
+        best.with_schedule(fewer)
     };
     let kept = reduce((0..schedule.windows.len()).collect(), |kept| fails(&with(kept)));
     with(&kept)
@@ -158,7 +155,7 @@ fn without_node(experiment: &Experiment, node: NodeId) -> Option<Experiment> {
         return None;
     }
     let moved = |of: NodeId| (of != node).then_some(NodeId(of.0 - u16::from(of > node)));
-    let FaultChoice::Windows(schedule, spare) = &experiment.faults else { return None };
+    let FaultChoice::Windows(schedule, _) = &experiment.faults else { return None };
     let mut schedule: Schedule = schedule.clone();
     for window in &mut schedule.windows {
         let named = !window.nodes.is_empty();
@@ -172,8 +169,7 @@ fn without_node(experiment: &Experiment, node: NodeId) -> Option<Experiment> {
     let planned =
         experiment.planned.iter().map(|of| Some(PlannedOperation { client: moved(of.client)?, ..of.clone() }));
     let planned = planned.collect::<Option<Vec<_>>>()?;
-    let faults = FaultChoice::Windows(schedule, *spare);
-    let smaller = Experiment { servers, clients, planned, faults, ..experiment.clone() };
+    let smaller = Experiment { servers, clients, planned, ..experiment.with_schedule(schedule) };
     debug_assert_eq!(Cluster::len(smaller.cluster()) + 1, cluster.len());
     Some(smaller)
 }

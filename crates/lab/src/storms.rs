@@ -87,9 +87,7 @@ impl Experiment {
 
         let mut schedule = self.schedule();
         schedule.windows.extend_from_slice(&run.storm_windows);
-        let cluster = self.cluster();
-        let faults = FaultChoice::Windows(schedule, cluster.servers > cluster.members);
-        Self { faults, planned: called_operations(run), ..self.clone() }
+        Self { planned: called_operations(run), ..self.with_schedule(schedule) }
     }
 }
 

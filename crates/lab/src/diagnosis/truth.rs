@@ -16,7 +16,7 @@ use crate::shrink::reduce;
 use crate::sim::{MILLISECOND, Recording, Run, Schedule, Variation, When, Window, vary};
 use crate::storms::called_operations;
 use crate::why::{CheckedAs, onset};
-use crate::{Experiment, FaultChoice, JudgedBy, attempt, judge, judged_history};
+use crate::{Experiment, JudgedBy, attempt, judge, judged_history};
 use causet_checkers::Shrink;
 use causet_checkers::budget::Stop;
 use causet_checkers::history::History;
@@ -107,9 +107,7 @@ fn pinned(experiment: &Experiment, run: &Run, until_ns: u64) -> Experiment {
         Some(Window { nodes: record.nodes.clone(), role: None, when: When::At(start + lag), duration_ns, ..window })
     };
     let windows = experiment.schedule().windows.into_iter().zip(&run.faults).filter_map(pin).collect();
-    let cluster = experiment.cluster();
-    let faults = FaultChoice::Windows(Schedule { windows }, cluster.servers > cluster.members);
-    Experiment { planned: called_operations(run), faults, aims: Vec::new(), ..experiment.clone() }
+    Experiment { planned: called_operations(run), aims: Vec::new(), ..experiment.with_schedule(Schedule { windows }) }
 }
 
 impl DiagnosedRun {
@@ -170,10 +168,9 @@ impl DiagnosedRun {
         let schedule = experiment.schedule();
         let is_early = |window: &usize| run.faults[*window].start_ns.is_some_and(|start| start < self.onset_ns);
         let early: Vec<usize> = (0..schedule.windows.len()).filter(is_early).collect();
-        let spare = record.cluster().servers > record.cluster().members;
         let stays = |kept: &[usize]| {
             let windows = kept.iter().map(|window| schedule.windows[*window].clone()).collect();
-            let fewer = Experiment { faults: FaultChoice::Windows(Schedule { windows }, spare), ..experiment.clone() };
+            let fewer = experiment.with_schedule(Schedule { windows });
             replay(&fewer, 0..0).is_some_and(|(time, _)| time.abs_diff(self.onset_ns) <= NEAR)
         };
         let needed = if stays(&[]) { Vec::new() } else { reduce(early.clone(), stays) };

@@ -4,8 +4,8 @@ use super::more;
 use crate::Look;
 use crate::numbers::{count, counted, duration};
 use crate::outcome::{
-    ExhaustiveRun, FaultSummary, MutantRow, RunFailure, ScriptRun, ScriptStep, SeedSearch, Simulation, Sweep, SweepRow,
-    Unjudged,
+    ExhaustiveRun, FaultSummary, MutantRow, RunFailure, ScriptRun, ScriptStep, SeedSearch, Simulation, StoryLine,
+    Sweep, SweepRow, Unjudged,
 };
 use crate::style::{BAD, DIM, GOOD, HEAD, ODD};
 use crate::units::show_seconds;
@@ -116,6 +116,8 @@ fn faults(out: &mut String, faults: &[FaultSummary], unit: &str) {
 }
 
 /// The milestones and faults. If a failed run has too many, those that led up to its violation are shown.
+///
+/// Where faults are few, the first may be the cause, so only milestones are left out before the violation.
 fn story(out: &mut String, of: &Simulation, look: &Look) {
     let lines = &of.story;
     if lines.is_empty() {
@@ -128,19 +130,28 @@ fn story(out: &mut String, of: &Simulation, look: &Look) {
     // Only the violation of an invariant has a line.
     let violation = lines.iter().position(|line| line.text.starts_with('✗')).unwrap_or(lines.len() - 1);
     let skipped = if of.wrong.is_empty() { 0 } else { (violation + 1).saturating_sub(most) };
-    if skipped > 0 {
-        put!(out, "{DIM}{:>10}   {skipped} earlier (-v shows all){DIM:#}", "…");
-    }
+    let (earlier, lines) = lines.split_at(skipped);
+    let early_faults = || earlier.iter().filter(|line| line.fault);
+    let shown_faults = Some(early_faults().count()).filter(|count| *count <= most).unwrap_or(0);
 
-    let lines = &lines[skipped..];
+    for line in early_faults().take(shown_faults) {
+        story_line(out, line, width);
+    }
+    if skipped > shown_faults {
+        put!(out, "{DIM}{:>10}   {} earlier (-v shows all){DIM:#}", "…", skipped - shown_faults);
+    }
     for line in lines.iter().take(most) {
-        let time = show_seconds(line.time_ns);
-        let (style, mark) = if line.fault { (ODD, "⚡") } else { (Style::new(), " ") };
-        put!(out, "{DIM}{time:>10}{DIM:#} {style}{mark} {:width$}  {}{style:#}", line.node, line.text);
+        story_line(out, line, width);
     }
     if lines.len() > most {
         put!(out, "{DIM}{:>10}   and {} more (-v shows all){DIM:#}", "…", lines.len() - most);
     }
+}
+
+fn story_line(out: &mut String, line: &StoryLine, width: usize) {
+    let time = show_seconds(line.time_ns);
+    let (style, mark) = if line.fault { (ODD, "⚡") } else { (Style::new(), " ") };
+    put!(out, "{DIM}{time:>10}{DIM:#} {style}{mark} {:width$}  {}{style:#}", line.node, line.text);
 }
 
 fn wrong(out: &mut String, wrong: &[RunFailure], indent: &str) {
