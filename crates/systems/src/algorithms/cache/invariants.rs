@@ -12,8 +12,8 @@ pub struct Invariants {
     most_uncommitted: usize,
     /// The last index that any server has applied.
     applied: Index,
-    /// Pending reads by server, client and number: what was applied when they arrived. If a client sends a read twice,
-    /// the first time counts.
+    /// Reads by server, client and number: what was applied when they arrived. If a client sends a read several times,
+    /// the first time counts, even once it is answered: an answer may be to any of the copies.
     reads: BTreeMap<(NodeId, u16, u64), Index>,
     executed: ExactlyOnce,
     precedents: Precedents,
@@ -37,7 +37,7 @@ impl Invariants {
         }
         let index = server.raft.applied_index();
         for (client, sequence) in &server.step.answered {
-            let Some(applied) = self.reads.remove(&(node, *client, *sequence)) else { continue };
+            let Some(applied) = self.reads.get(&(node, *client, *sequence)).copied() else { continue };
             if index < applied {
                 let detail = format!(
                     "server {node} answered a read as of entry {index}, after entry {applied} had been applied elsewhere"

@@ -23,8 +23,36 @@ pub struct Chunks {
     stored: BTreeSet<ChunkId>,
     /// The nodes that wait for a chunk to be read from disk.
     readers: BTreeMap<ChunkId, Vec<NodeId>>,
+    /// The chunks that the disk is reading.
+    loading: BTreeMap<ChunkId, Loading>,
     /// The last chunk that was verified in turn.
     verified: ChunkId,
+}
+
+/// The pending disk reads of a chunk.
+#[derive(Debug, Default)]
+struct Loading {
+    reads: usize,
+    /// Whether the chunk was written again since one of them began. Damage that they find may then be gone.
+    is_rewritten: bool,
+}
+
+impl Chunks {
+    fn load(&mut self, id: ChunkId, out: &mut Out<'_>) {
+        self.loading.entry(id).or_default().reads += 1;
+        out.load_blob(blob(id));
+    }
+
+    /// Ends a disk read. Returns whether it has certainly seen the present copy.
+    fn end_load(&mut self, id: ChunkId) -> bool {
+        let Some(loading) = self.loading.get_mut(&id) else { return true };
+        let is_current = !loading.is_rewritten;
+        loading.reads -= 1;
+        if loading.reads == 0 {
+            self.loading.remove(&id);
+        }
+        is_current
+    }
 }
 
 fn blob(ChunkId(client, number): ChunkId) -> String {
@@ -67,6 +95,7 @@ impl Server {
         let barrier = out.store_blob(blob(id), [&checksum.to_bytes(), bytes].concat());
         out.note("store", fields(id));
         self.chunks.stored.insert(id);
+        self.chunks.loading.entry(id).and_modify(|loading| loading.is_rewritten = true);
         self.writing.push_back((barrier, id, Checksum::of(bytes)));
         true
     }
@@ -90,7 +119,7 @@ impl Server {
         let readers = self.chunks.readers.entry(id).or_default();
         readers.push(reader);
         if readers.len() == 1 {
-            out.load_blob(blob(id));
+            self.chunks.load(id, out);
         }
     }
 
@@ -108,7 +137,8 @@ impl Server {
                 found.filter(|(checksum, bytes)| checksum.fits(bytes) || self.setup.has(&mutants::CHECKSUM_IGNORED))
             }
         };
-        if intact.is_none() && self.remove(id, out) {
+        let is_current = self.chunks.end_load(id);
+        if intact.is_none() && is_current && self.remove(id, out) {
             out.note("damaged", fields(id));
         }
         if let Some((_, bytes)) = &intact
@@ -162,7 +192,7 @@ impl Server {
         let later = self.chunks.stored.range(ChunkId(client, number + 1)..).next();
         if let Some(next) = later.or(self.chunks.stored.first()).copied() {
             self.chunks.verified = next;
-            out.load_blob(blob(next));
+            self.chunks.load(next, out);
         }
         self.repair(out);
     }

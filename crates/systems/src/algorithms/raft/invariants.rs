@@ -47,8 +47,8 @@ pub struct Invariants<S: StateMachine = Kv> {
     entries: BTreeMap<(Index, Term), (Option<Term>, Payload<S>)>,
     agreement: Agreement,
     executed: ExactlyOnce,
-    /// Pending reads by server, client and sequence number: the last committed index when they arrived. If a client
-    /// sends a read twice, the first time counts.
+    /// Reads by server, client and sequence number: the last committed index when they arrived. If a client sends a
+    /// read several times, the first time counts, even once it is answered: an answer may be to any of the copies.
     reads: BTreeMap<(NodeId, u16, u64), Index>,
     seen: BTreeMap<NodeId, Seen>,
     precedents: Precedents,
@@ -206,7 +206,7 @@ impl<S: StateMachine> Invariants<S> {
             self.reads.entry((node, client, sequence)).or_insert(self.agreement.committed());
         }
         for (client, sequence, index) in &server.step.answered {
-            let Some(committed) = self.reads.remove(&(node, *client, *sequence)) else { continue };
+            let Some(committed) = self.reads.get(&(node, *client, *sequence)).copied() else { continue };
             if *index < committed {
                 let detail = format!(
                     "server {node} answered a read as of entry {index}, after entry {committed} had been committed"
