@@ -48,6 +48,22 @@ fn a_saved_storm_repeats_every_event() {
 }
 
 #[test]
+fn a_slow_system_gets_a_longer_storm_unless_the_user_specifies_the_duration() {
+    let options = [("election-timeout", "750ms"), ("heartbeat", "250ms")];
+    let options = options.map(|(name, value)| (name.to_owned(), value.to_owned())).to_vec();
+    let slow = Experiment { servers: 3, options, ..Experiment::new(raft(), 2) };
+
+    let stretched = slow.clone().with_storm(&Specified::default());
+    let saved = files::read_run_file(&files::run_file(&stretched), algorithms::by_id).unwrap();
+    assert!((75 * SECOND..=150 * SECOND).contains(&saved.active_ns), "{}", saved.active_ns);
+    assert!(saved.planned.iter().filter(|of| (60 * SECOND..70 * SECOND).contains(&of.at_ns)).count() > 3);
+    assert!(recorded(&stretched) == recorded(&saved));
+
+    let specified = slow.with_storm(&Specified { active_ns: Some(4 * SECOND), ..Specified::default() });
+    assert_eq!(run(&specified).active_ns, 4 * SECOND);
+}
+
+#[test]
 fn a_storm_leaves_out_the_kinds_that_the_user_removes_or_names() {
     for seed in 1..=8 {
         let run = run(&storm(raft(), seed, "default,-partition,-torn-write,-slow-disk,drop=0.01"));

@@ -73,6 +73,7 @@ impl Trials<'_> {
     /// The shortest ending of a storm that still fails, with fixed times and cut at the violation.
     pub(super) fn shortest_ending(&mut self, storm: &Experiment, mut run: Run) -> Failing {
         let mut phases = std::mem::take(&mut run.phases);
+        let stretched = Experiment { active_ns: run.active_ns, ..storm.clone() };
         let best = self.cut(Failing { experiment: storm.without_storm(&run), run });
         phases.retain(|phase| phase.start_ns <= best.experiment.active_ns);
 
@@ -80,7 +81,8 @@ impl Trials<'_> {
             let ending = &phases[phases.len() - count..];
             for start in 0..STARTS {
                 let from_ns = FIRST_START + ending[0].start_ns * start * start / (STARTS * STARTS);
-                if let Some(shorter) = reenacting(storm, ending, from_ns).and_then(|shorter| self.failing(shorter)) {
+                if let Some(shorter) = reenacting(&stretched, ending, from_ns).and_then(|shorter| self.failing(shorter))
+                {
                     return self.shortest_ending(&shorter.experiment, shorter.run);
                 }
             }

@@ -50,7 +50,11 @@ impl Experiment {
                 && specified.faults.is_none_or(|faults| faults.leaves_to_seed(kind))
         };
         let Some(storm) = Storm::draw(self.seed, is_allowed) else { return self };
-        let storm = Storm { adds_operations: specified.operations.is_none(), ..storm };
+        let storm = Storm {
+            adds_operations: specified.operations.is_none(),
+            stretches_run: specified.active_ns.is_none(),
+            ..storm
+        };
 
         // Few operations leave the logs short, and the steps to elections. But only many leave a follower far behind.
         let mut random = Random::stream(self.seed, "load of a storm");
@@ -87,7 +91,7 @@ impl Experiment {
 
         let mut schedule = self.schedule();
         schedule.windows.extend_from_slice(&run.storm_windows);
-        Self { planned: called_operations(run), ..self.with_schedule(schedule) }
+        Self { planned: called_operations(run), active_ns: run.active_ns, ..self.with_schedule(schedule) }
     }
 }
 

@@ -137,6 +137,13 @@ impl Clients {
         }
     }
 
+    /// Spreads the operations over a time that is longer by this factor.
+    pub(super) fn slow_down(&mut self, factor: u64) {
+        if let Some(drawn) = &mut self.drawn {
+            drawn.mean_pause = drawn.mean_pause.saturating_mul(factor).min(LONGEST_PAUSE);
+        }
+    }
+
     /// Whether the clients have called fewer operations than even pauses would have allowed.
     pub(super) fn is_behind(&self, now: u64, active_ns: u64) -> bool {
         self.drawn.as_ref().is_some_and(|drawn| {

@@ -53,6 +53,8 @@ pub struct Storm {
     pub spares_leader: bool,
     /// Whether the operations that phases call are additional ones. If not, they count towards those of the workload.
     pub adds_operations: bool,
+    /// Whether the time of the faults grows with the phases, so that a slow system gets as many elections as a fast one.
+    pub stretches_run: bool,
     /// Phases of another run, which it repeats instead of drawing its own.
     pub reenactment: Option<Reenactment>,
 }
@@ -79,6 +81,7 @@ impl Storm {
             restarts_after_stalls: is_allowed(RESTART),
             spares_leader: random.chance(0.25),
             adds_operations: true,
+            stretches_run: true,
             reenactment: None,
         })
     }
@@ -144,7 +147,6 @@ pub(super) struct Phases<'a> {
     storm: &'a Storm,
     cluster: Cluster,
     random: Random,
-    /// The factor for all times; `None` until the storm has started.
     scale: Option<u64>,
     steps: u64,
     shapes: BTreeMap<Shape, u64>,
@@ -170,6 +172,11 @@ impl<'a> Phases<'a> {
         let count = *self.shapes.entry(step.shape.clone()).and_modify(|count| *count += 1).or_insert(1);
         let rarity = self.steps as f64 / (count * self.shapes.len() as u64) as f64;
         self.random.chance(rarity / self.storm.gap as f64) || step.time_ns >= self.deadline_ns
+    }
+
+    /// The factor for all times; `None` until the storm has started.
+    pub(super) fn scale(&self) -> Option<u64> {
+        self.scale
     }
 
     /// The phase that begins at a step.

@@ -86,6 +86,8 @@ pub struct Run {
     pub faults: Vec<FaultRecord>,
     /// The windows that a storm has added. After those of the schedule, they repeat its faults.
     pub storm_windows: Vec<Window>,
+    /// The time in which faults could be active: [`SimConfig::active_ns`], unless a storm has stretched it.
+    pub active_ns: u64,
     /// The phases of the storm.
     pub phases: Vec<PhaseRecord>,
     /// The milestones of the run: time, node and note.
@@ -182,6 +184,8 @@ struct Surroundings<'a> {
     config: &'a SimConfig,
     about: &'static SystemInfo,
     now: u64,
+    /// See [`Run::active_ns`].
+    active_ns: u64,
     queue: Queue<Happening>,
     machines: Vec<Machine>,
     network: Network,
@@ -273,6 +277,7 @@ impl<'a> Surroundings<'a> {
             config,
             about: system.about(),
             now: 0,
+            active_ns: config.active_ns,
             queue: Queue::default(),
             machines,
             network: Network::new(cluster.len(), stream("network")),
@@ -334,10 +339,7 @@ impl<'a> World<'a> {
                 }
             }
         }
-        self.env.queue.push(self.config.active_ns, Happening::Heal);
-        if !self.system.clients_retry() {
-            self.env.queue.push(self.config.active_ns, Happening::Tick);
-        }
+        self.schedule_healing();
         for client in self.config.cluster.clients() {
             // Give the servers time to elect a leader before the first operation.
             if let Some(time) = self.env.clients.next_call(client, 300 * MILLISECOND) {
@@ -346,9 +348,19 @@ impl<'a> World<'a> {
         }
     }
 
+    fn schedule_healing(&mut self) {
+        self.env.queue.push(self.env.active_ns, Happening::Heal);
+        if !self.system.clients_retry() {
+            self.env.queue.push(self.env.active_ns, Happening::Tick);
+        }
+    }
+
     fn run(&mut self, until: u64) -> End {
-        let mut limit = self.config.active_ns + self.config.settle_ns;
+        let mut limit = 0;
         while let Some((time, happening)) = self.env.queue.pop() {
+            if !self.env.healed {
+                limit = self.env.active_ns + self.config.settle_ns;
+            }
             // Servers can't settle while clients still call new operations.
             if time > limit && !self.system.clients_retry() {
                 self.env.clients.stop();
@@ -379,7 +391,7 @@ impl<'a> World<'a> {
                 return End::Events;
             }
             // Continue for at least a second, to detect elections that do not stop.
-            let over = self.env.healed && self.env.clients.is_done() && self.env.now >= self.config.active_ns + SECOND;
+            let over = self.env.healed && self.env.clients.is_done() && self.env.now >= self.env.active_ns + SECOND;
             if over
                 && self.env.now >= self.next_look
                 && self.config.cluster.clients().all(|c| !self.host.operations().is_busy(c))
@@ -519,6 +531,7 @@ impl<'a> World<'a> {
             observed,
             faults: self.env.records,
             storm_windows: self.env.windows.split_off(self.config.schedule.windows.len()),
+            active_ns: self.env.active_ns,
             phases: self.phase_log.records,
             story: self.env.story,
             events,
@@ -566,7 +579,7 @@ impl World<'_> {
             End::Events => Some(format!("the run was stopped after {} events", self.host.events())),
             End::Time | End::Done if !self.system.clients_retry() => self.unreadable_keys(),
             End::Time | End::Done if self.env.healed => {
-                never_successful(self.host.operations().performed(), self.config.active_ns, self.config.cluster)
+                never_successful(self.host.operations().performed(), self.env.active_ns, self.config.cluster)
                     .map(|what| format!("{what} after all faults had healed"))
                     .or_else(|| Some(format!("{}, long after all faults had healed", self.host.unsettled()?)))
                     .or_else(restless)

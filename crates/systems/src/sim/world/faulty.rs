@@ -58,7 +58,7 @@ impl World<'_> {
         let record = &mut self.env.records[id];
         record.start_ns = Some(self.env.now);
         record.nodes.clone_from(&window.nodes);
-        let close = (self.env.now + window.duration_ns).min(self.config.active_ns);
+        let close = (self.env.now + window.duration_ns).min(self.env.active_ns);
         self.env.open.push(id);
         self.recovering_since = None;
         self.env.queue.push(close, Happening::Close(id));

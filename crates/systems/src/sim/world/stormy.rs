@@ -52,6 +52,7 @@ impl World<'_> {
         {
             let step = self.describe(node, input, &effects);
             let phase = self.phase_at(&mut storm, &step);
+            self.stretch_run(storm.phases.scale().unwrap_or(1));
             if let Some(phase) = &phase {
                 self.begin_phase(&mut storm, phase);
             }
@@ -79,6 +80,17 @@ impl World<'_> {
                 let begins = storm.phases.is_due(step, self.config.active_ns) && may_begin;
                 begins.then(|| storm.phases.begin(step, self.host.with_role(LEADER).contains(&step.node)))
             }
+        }
+    }
+
+    /// Makes the time of the faults longer by the scale of the storm, with the same number of operations.
+    fn stretch_run(&mut self, scale: u64) {
+        let active_ns = scale * self.config.active_ns;
+        if active_ns > self.env.active_ns && self.config.storm.as_ref().is_some_and(|storm| storm.stretches_run) {
+            self.env.active_ns = active_ns;
+            self.env.clients.slow_down(scale);
+            self.env.queue.extract(|happening| matches!(happening, Happening::Heal | Happening::Tick));
+            self.schedule_healing();
         }
     }
 
@@ -178,7 +190,7 @@ impl World<'_> {
         }
         if self.config.storm.as_ref().is_some_and(|storm| storm.adds_operations) {
             self.env.clients.add_operation();
-        } else if !self.env.clients.is_behind(self.env.now, self.config.active_ns) {
+        } else if !self.env.clients.is_behind(self.env.now, self.env.active_ns) {
             return;
         }
 

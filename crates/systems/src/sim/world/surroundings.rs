@@ -134,7 +134,7 @@ impl Environment for Surroundings<'_> {
             self.story.push((self.now, node, note.clone()));
         }
         self.trigger(node, note);
-        if self.now > self.config.active_ns + 300 * MILLISECOND && self.about.settles.contains(&note.name) {
+        if self.now > self.active_ns + 300 * MILLISECOND && self.about.settles.contains(&note.name) {
             self.unrest += 1;
         }
         if self.about.milestones.contains(&note.name) {
