@@ -145,6 +145,8 @@ fn the_bugs_that_storms_found_in_the_algorithms_stay_fixed() {
         include_str!("../../testdata/storms/chain-commit-at-start.toml"),
         // The leader of the configuration service made itself the tail, and then lost its copy in a crash.
         include_str!("../../testdata/storms/chain-copy-not-durable.toml"),
+        // An invariant took the answer to an early copy of a read for the answer to a later copy.
+        include_str!("../../testdata/storms/filestore-repeated-read.toml"),
         // The answer to a retry had no position, so the client's next read went to a server without the write.
         include_str!("../../testdata/storms/zab-retried-write.toml"),
     ] {

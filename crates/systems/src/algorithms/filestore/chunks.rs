@@ -197,3 +197,30 @@ impl Server {
         self.repair(out);
     }
 }
+
+#[cfg(test)]
+mod tests {
+    use super::super::SYSTEM;
+    use super::*;
+    use crate::node::{Barrier, Cluster, Effects, Hand, Random, Setup, SpanToken};
+
+    #[test]
+    fn damage_that_was_read_before_a_rewrite_does_not_delete_the_new_copy() {
+        let setup = Setup { me: NodeId(0), cluster: Cluster::new(3, 1), mutant: None, options: Vec::new() };
+        let mut server = (SYSTEM.server)(&setup);
+        let (random, next_barrier) = (&mut Random::new(1), &mut Barrier(0));
+        let hand = Hand { now: 0, elapsed: 0, uncertainty: 0, span: SpanToken(0), random, next_barrier };
+        let out = &mut Effects::new(hand);
+        let (client, id) = (NodeId(3), ChunkId(3, 1));
+
+        server.start(&[blob(id)], out);
+        server.read(client, id, out);
+        server.store(client, id, Checksum::of(b"whole"), b"whole", out);
+        server.loaded(&blob(id), Some(b"torn"), out);
+        assert!(server.chunks.stored.contains(&id));
+
+        server.read(client, id, out);
+        server.loaded(&blob(id), Some(b"rotten"), out);
+        assert!(!server.chunks.stored.contains(&id));
+    }
+}
