@@ -66,9 +66,9 @@ const PRECISE: &[&str] = &["stall"];
 pub enum FaultStyle {
     /// None.
     Plain,
-    /// See [`ambushes`].
+    /// See [`ambushes`]. They find bugs that storms miss, such as `multi-paxos/snapshot-without-pending`.
     Ambushes,
-    /// See [`dense`].
+    /// See [`dense`]. With its bursts on several keys, it is best at `cache/torn-multi-get`, which storms miss.
     Dense,
     /// Faults that react to the run, so that no schedule has them in advance.
     Storm(Storm),

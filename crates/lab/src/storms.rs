@@ -27,6 +27,7 @@ impl Experiment {
     /// The run of this seed in a search for rare bugs: a storm, or this experiment itself.
     ///
     /// Planned faults remain for what storms are bad at: losses in a crash, several keys, and faults of disks and clocks.
+    /// A quarter of the seeds for them needs the fewest events per failure in `benches/storms`.
     pub fn or_storm(self, specified: &Specified<'_>) -> Self {
         if self.keeps_plan() { self } else { self.with_storm(specified) }
     }
