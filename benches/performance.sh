@@ -11,6 +11,9 @@ for rows in 'kv, published' 'etcd, published' 'kv, 1M' '100,000 transactions' 't
     python3 -B "$scripts/peers.py" "$causet" --only "$rows" "$@"
 done
 
+printf '\n== spellings\n'
+python3 -B "$scripts/spellings.py" "$causet" || true
+
 for part in shapes hard; do
     printf '\n== coarse clocks and repeated values: %s\n' "$part"
     python3 -B "$scripts/tails.py" "$causet" --seed 7303 --only "$part"

@@ -42,7 +42,11 @@ pub fn examine(parser: &str, bytes: &[u8]) {
         "journal" => drop(causet_formats::journal::parse_while(bytes, &|| true)),
         "sidenotes" => {
             for is_edn in [true, false] {
-                let notes = causet_formats::sidenotes::Sidenotes::read(&mut Source::memory(bytes), is_edn);
+                let notes = causet_formats::sidenotes::Sidenotes::read(
+                    &mut Source::memory(bytes),
+                    is_edn,
+                    causet_formats::sidenotes::WantedNotes::All,
+                );
                 notes.expect("memory can be read").presume_servers(Vec::new());
             }
         }

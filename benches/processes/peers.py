@@ -11,6 +11,7 @@ from typing import Any, Literal
 
 from harness import Bench, Command, Run, Shape, bench, existing, measure, parser
 from histories import History, InEdn
+from spellings import Spelled
 from traces import Traces
 
 # CPU seconds: for the searches that may not end, and for everything else.
@@ -75,9 +76,17 @@ class Comparison:
         return run, [result["verdict"] for result in sorted(results, key=lambda result: result["input"])]
 
     def beside_porcupine(
-        self, name: str, path: Path, model: str, known: str | None, limit: int = LIMIT, flags: tuple[str, ...] = ()
+        self,
+        name: str,
+        path: Path,
+        model: str,
+        known: str | None,
+        limit: int = LIMIT,
+        flags: tuple[str, ...] = (),
+        spelled: Path | None = None,
     ) -> None:
-        ours, verdicts = self.check(path, model, *flags, limit=limit)
+        """Causet reads `spelled` instead, if the history is also written in another way."""
+        ours, verdicts = self.check(spelled or path, model, *flags, limit=limit)
         if known and verdicts != ["unknown"]:
             self.agree(ours, verdicts, [known])
         if not self.porcupine and not self.porcupine_rust:
@@ -187,6 +196,11 @@ def generated(c: Comparison, name: str, *, shape: History, variant: int = 0, lim
     c.beside_porcupine(name, c.bench.file(shape, variant), shape.model, None if shape.flaw else "holds", limit)
 
 
+def other_names(c: Comparison, name: str) -> None:
+    own, spelled = History("kv", 1_000_000, 50, 1_000), Spelled("kv", 1_000_000, 50, 1_000, spelling="other names")
+    c.beside_porcupine(name, c.bench.file(own), "kv", "holds", spelled=c.bench.file(spelled))
+
+
 def write_for_fastlin(history: Path, model: str, to: Path) -> None:
     """Its format has no timeouts, and -1 is the result of a removal that finds nothing."""
     methods = {"enqueue": "enq", "dequeue": "deq", "push": "push", "pop": "pop"}
@@ -285,6 +299,7 @@ def rows() -> dict[str, Callable[[Comparison, str], None]]:
         ),
         "etcd, published, all in one process": etcd,
         "kv, 1M operations": partial(generated, shape=History("kv", 1_000_000, 50, 1_000), limit=LIMIT),
+        "kv, 1M operations, other field names": other_names,
     }
     for variant in range(4):
         shape = History("fifo-queue", 1_000, 5, lost=5)

@@ -85,11 +85,13 @@ impl Value {
     }
 
     /// Whether this is [`Value::Nil`].
+    #[inline]
     pub fn is_nil(&self) -> bool {
         matches!(self, Self::Nil)
     }
 
     /// The items of a list.
+    #[inline]
     pub fn as_list(&self) -> Option<&[Value]> {
         match self {
             Self::List(items) => Some(items),
@@ -98,6 +100,7 @@ impl Value {
     }
 
     /// The two items of a list of two.
+    #[inline]
     pub fn as_pair(&self) -> Option<(&Value, &Value)> {
         match self.as_list() {
             Some([first, second]) => Some((first, second)),
@@ -106,6 +109,7 @@ impl Value {
     }
 
     /// The text of a string.
+    #[inline]
     pub fn as_str(&self) -> Option<&str> {
         match self {
             Self::Str(text) => Some(text),
@@ -114,6 +118,7 @@ impl Value {
     }
 
     /// The integer.
+    #[inline]
     pub fn as_int(&self) -> Option<i64> {
         match self {
             Self::Int(value) => Some(*value),
@@ -122,6 +127,7 @@ impl Value {
     }
 
     /// The boolean.
+    #[inline]
     pub fn as_bool(&self) -> Option<bool> {
         match self {
             Self::Bool(value) => Some(*value),

@@ -95,8 +95,10 @@ impl Prepared<'_> {
         let mut states = vec![0];
         for (index, class) in order.into_iter().zip(classes) {
             states = table.successors(&states, class);
-            let named: Vec<String> = states.iter().take(NAMED).map(|state| table.describe(*state)).collect();
-            let text = named.join(" or ") + if states.len() > NAMED { " or …" } else { "" };
+            let mut named = states.iter().take(NAMED).map(|state| table.describe(*state));
+            let first = named.next().unwrap_or_default();
+            let text = named.fold(first, |text, other| text + " or " + &other)
+                + if states.len() > NAMED { " or …" } else { "" };
             meter.step((states.len() + text.len() / 64) as u64).and_then(|()| meter.hold(table.bytes())).ok()?;
             replay.steps.push((index, text));
         }

@@ -253,7 +253,7 @@ fn number(cell: &str, header: &Header) -> Option<f64> {
         return Some(instant(&date.to_string())? as f64);
     }
 
-    let value = header.typed(cell).ok()?;
+    let value = header.typed(cell).ok()?.into_value();
     match value {
         Value::Str(_) => Some(moment(&value)? as f64),
         _ => magnitude(&value),

@@ -32,6 +32,13 @@ pub struct Sidenotes {
     pending: Option<String>,
 }
 
+/// Which notes a caller needs. Faults alone are found without parsing the lines of clients.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum WantedNotes {
+    All,
+    Faults,
+}
+
 #[derive(Clone, Debug, Default)]
 struct Call {
     server: Option<String>,
@@ -55,7 +62,7 @@ impl Sidenotes {
     ///
     /// # Errors
     /// The error of the source.
-    pub fn read(source: &mut Source, is_edn: bool) -> io::Result<Self> {
+    pub fn read(source: &mut Source, is_edn: bool, wanted: WantedNotes) -> io::Result<Self> {
         let mut notes = Self::default();
         if is_edn {
             let mut forms = Forms::new(source);
@@ -66,10 +73,17 @@ impl Sidenotes {
             }
             return Ok(notes);
         }
+
+        let nemesis = memchr::memmem::Finder::new("nemesis");
+        let may_have_notes = |text: &[u8]| wanted == WantedNotes::All || nemesis.find(text).is_some();
         let mut lines = Lines::new(source);
         while let Some(piece) = lines.next()? {
             let Piece::Lines { bytes, .. } = piece else { continue };
-            for line in String::from_utf8_lossy(bytes).lines() {
+            if !may_have_notes(bytes) {
+                continue;
+            }
+            let lines = bytes.split(|byte| *byte == b'\n').filter(|line| may_have_notes(line));
+            for line in lines.filter_map(|line| str::from_utf8(line).ok()) {
                 if let Some(Value::Map(pairs)) =
                     json_value(line.trim().trim_start_matches('[').trim_end_matches([',', ']']))
                 {

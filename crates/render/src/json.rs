@@ -39,6 +39,11 @@ struct Tool {
 
 /// The report with its version and verdict. Both are ignored when it is read back as a [`Report`].
 pub(super) fn document(report: &Report) -> impl Serialize {
+    Document { report: published(report).to_json(), ..heading(report) }
+}
+
+/// The document without the fields of the report.
+fn heading(report: &Report) -> Document {
     let tool = Tool { name: "causet", version: env!("CARGO_PKG_VERSION") };
     let ruling = report.ruling();
     Document {
@@ -48,7 +53,7 @@ pub(super) fn document(report: &Report) -> impl Serialize {
         headline: headline(report),
         ground: ruling.ground(),
         coverage: ruling.coverage().to_vec(),
-        report: published(report).to_json(),
+        report: serde_json::Value::Null,
     }
 }
 
@@ -76,5 +81,8 @@ pub fn schema() -> String {
 pub(super) const RENDERER: Renderer = Renderer::new("json", include_str!("docs/json.md"), Syntax::Json, render);
 
 fn render(report: &Report, _: &Look) -> String {
-    serde_json::to_string_pretty(&document(report)).expect("a report is plain data") + "\n"
+    // The two objects are joined as texts: a tree would keep only one of the keys `1` and `"1"` of a recorded map.
+    let heading = serde_json::to_string_pretty(&heading(report)).expect("a report is plain data");
+    let fields = published(report).to_pretty_json();
+    format!("{},{}\n", heading.trim_end_matches('}').trim_end(), fields.trim_start_matches('{'))
 }

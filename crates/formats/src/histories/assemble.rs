@@ -3,17 +3,24 @@
 //! Events and complete operations go to separate builders, because the type of a mixed file is known only at the end.
 
 use super::calls::{Calls, Invocation};
+use super::columns::{Column, Columns};
 use super::events::{literal_output, other_fields, same_transaction, take_late_input, unless_repeated};
-use super::jsonl_line::Says;
+use super::flat::{FlatRecord, Memory};
 use super::kind::Kind;
 use super::mapper::Mapper;
 use super::omitted::OmittedResults;
+use super::says::Says;
 use crate::store::{PositionUnit, ReadPosition};
 use crate::stream::at::At;
+use crate::syntax::cell::Cell;
 use crate::text::embedded;
 use crate::{KeyMode, Reading, Source};
 use causet_checkers::history::{Complete, Completion, HistoryBuilder, Value};
 use std::borrow::Cow;
+use std::sync::Arc;
+
+/// The mapper sees so many records with a field that is passed over, and proposes settings by their values.
+const SHOWN_RECORDS: u8 = 32;
 
 pub(crate) struct Assembly {
     pub(super) mapper: Mapper,
@@ -22,6 +29,32 @@ pub(crate) struct Assembly {
     has_rows: bool,
     /// The fields that may have JSON as text.
     holders: Vec<String>,
+    pub(super) columns: Option<Arc<Columns>>,
+    memory: Memory,
+    introductions: Introductions,
+}
+
+/// The mapper notes which fields a file has, so it gets the first records with each column.
+#[derive(Default)]
+struct Introductions {
+    /// By column: how many records it has yet to get.
+    left: Vec<u8>,
+    /// The columns for which that is not zero.
+    due: u64,
+}
+
+impl Introductions {
+    fn new(columns: &Columns) -> Self {
+        let left = columns.named.iter().map(|named| if named.column == Column::PassedOver { SHOWN_RECORDS } else { 1 });
+        Self { left: left.collect(), due: columns.select(|_| true) }
+    }
+
+    fn count(&mut self, columns: u64) {
+        for (place, left) in self.left.iter_mut().enumerate().filter(|(place, _)| columns & 1 << place != 0) {
+            *left = left.saturating_sub(1);
+            self.due &= !(u64::from(*left == 0) << place);
+        }
+    }
 }
 
 impl Assembly {
@@ -33,7 +66,10 @@ impl Assembly {
         let holders: Vec<String> = paths.flat_map(|path| embedded::holders(path)).map(str::to_owned).collect();
 
         let sample: Vec<Value> = sample.iter().map(|record| embedded::opened(record, &holders).into_owned()).collect();
-        Self { mapper: Mapper::new(source, &sample, keys), tables, has_rows: false, holders }
+        let mapper = Mapper::new(source, &sample, keys);
+        let columns = mapper.columns(&sample).map(Arc::new);
+        let introductions = columns.as_deref().map(Introductions::new).unwrap_or_default();
+        Self { mapper, tables, has_rows: false, holders, columns, memory: Memory::default(), introductions }
     }
 
     pub(crate) fn of_rows(self) -> Self {
@@ -42,6 +78,18 @@ impl Assembly {
 
     /// Adds a record, or the reason why there is none.
     pub(crate) fn record(&mut self, at: At, record: Result<&Value, String>) {
+        if let (Some(columns), Ok(Value::Map(pairs))) = (self.columns.clone(), &record) {
+            let cells =
+                pairs.iter().map(|(name, value)| (name.as_str().and_then(|it| columns.find(it)), Cell::of(value)));
+            if let Some(flat) = columns.read_cells(cells, &mut self.memory) {
+                let present = flat.columns;
+                if self.flat_record(at, flat) {
+                    return;
+                }
+                self.introductions.count(present);
+            }
+        }
+
         let record = record.map(|record| embedded::opened(record, &self.holders));
         let fields = match record.as_deref() {
             Ok(Value::Map(pairs)) if self.tables.is_literal => other_fields(pairs),
@@ -50,22 +98,31 @@ impl Assembly {
         };
         self.tables.set_fields(&fields);
 
-        let says = record.and_then(|record| self.mapper.says(at, &record));
+        let says = record.and_then(|record| self.mapper.says(at, &record, &self.tables.events.builder));
         self.tables.take(at, says);
         // Only one builder has used them, and the next line may not come through here.
         self.tables.set_fields(&Value::Nil);
     }
 
-    /// Adds a line with causet's own names.
+    /// Adds a record that was read by its columns. Returns false if it has to go through [`Self::record`] instead.
     #[inline]
-    pub(super) fn own_line(&mut self, at: At, says: Says<'_>) {
-        self.mapper.unused.note_own(&says);
+    #[must_use]
+    pub(super) fn flat_record(&mut self, at: At, FlatRecord { says, columns }: FlatRecord<'_>) -> bool {
+        if columns & self.introductions.due != 0 {
+            return false;
+        }
+
+        self.mapper.unused.note_flat(&says);
+        if let Says::Event { kind: Kind::Invoke, process, .. } = &says {
+            self.mapper.pending.supersede(process);
+        }
         let says = match says {
-            Says::Event { ref process, .. } if self.mapper.awaits_return(process) => self.mapper.own_return(says),
+            Says::Event { ref process, .. } if self.mapper.awaits_return(process) => self.mapper.flat_return(says),
             says if self.mapper.has_tuples => says.with_tuples(),
             says => Ok(says),
         };
         self.tables.take(at, says);
+        true
     }
 
     /// Only for JSON: in a table, an empty cell is the way to write null. In a struct, a zero is.
@@ -231,5 +288,103 @@ impl Tables {
         losses.total += other.places.total;
         losses.told.append(&mut other.places.told);
         Losses::into_skipped([self.damaged, losses], into);
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use crate::{HistoryMapping, ReadOptions, json_value};
+    use causet_checkers::history::History;
+
+    /// A mapping, and the values that each field may have. An empty one omits the field.
+    struct Spelling {
+        mapping: &'static str,
+        fields: &'static [(&'static str, &'static [&'static str])],
+    }
+
+    const PROCESSES: &[&str] = &["1", "2", "\"a\"", "\"b\"", "-3", "\"nemesis\"", "null"];
+    const NAMES: &[&str] =
+        &["\"get\"", "\"put\"", "\"Fetch\"", "\"swap\"", "\"acquire\"", "\"txn\"", "\" put\"", "7", ""];
+    const VALUES: &[&str] = &["1", "\"x\"", "null", "", "false", "\"timeout\"", "[1,2]", "2.5", "0"];
+    const STATUSES: &[&str] = &[
+        "\"ok\"",
+        "",
+        "\"fail\"",
+        "\"info\"",
+        "\"failed\"",
+        "true",
+        "false",
+        "1",
+        "200",
+        "404",
+        "\"ErrNoKey\"",
+        "null",
+    ];
+    const DATES: &[&str] =
+        &["\"2026-01-31T12:00:00Z\"", "\"2026-01-31 12:00:01.5\"", "\"2026-01-31T14:00:02+02:00\"", ""];
+
+    #[rustfmt::skip]
+    const SPELLINGS: &[Spelling] = &[
+        Spelling { mapping: "", fields: &[("process", PROCESSES), ("f", NAMES), ("key", VALUES), ("input", VALUES),
+            ("output", VALUES), ("call", &["1", "5", "2.5"]), ("return", &["7", "3", "", "9007199254740991"]), ("status", STATUSES)] },
+        Spelling { mapping: "operations = { Fetch = 'get', swap = { f = 'cas', input = 'value' } }", fields: &[("client", PROCESSES),
+            ("op", NAMES), ("value", VALUES), ("start", DATES), ("end", DATES), ("error", &["", "null", "\"\"", "\"timeout\""])] },
+        Spelling { mapping: "ignore = ['note']\nstatus = 'ok'", fields: &[("thread", PROCESSES), ("op", NAMES), ("arg", VALUES),
+            ("result", VALUES), ("start_ms", &["1.5", "20"]), ("duration_us", &["3", "0.5", ""]), ("ok", STATUSES), ("note", VALUES),
+            ("node", &["\"n1\"", "\"n2\"", ""])] },
+        Spelling { mapping: "operations.Fetch = 'get'", fields: &[("client", &["1", "2"]), ("op", NAMES), ("value", VALUES),
+            ("kind", &["\"call\"", "\"return\"", "\"call\"", "\"ok\"", "\"fail\"", "\"error\""]), ("status", STATUSES), ("ts", &["1", "2.25"])] },
+    ];
+
+    /// The history, and all else that reading has to say.
+    fn assemble(records: &[Value], mapping: &HistoryMapping, uses_columns: bool) -> (History, String) {
+        let options = ReadOptions { mapping: mapping.clone(), ..ReadOptions::default() };
+        let mut source = Source::plain([]).with_options(Arc::new(options));
+        let mut assembly = Assembly::new(&source, records, KeyMode::Auto);
+        assert!(assembly.columns.is_some());
+        assembly.columns.take_if(|_| !uses_columns);
+
+        (1..).zip(records).for_each(|(line, record)| assembly.record(At { line, byte: 0 }, Ok(record)));
+        let mut reading = Reading::default();
+        assembly.finish_json(&mut source, &mut reading);
+        let places = Vec::from_iter(reading.skipped.first().iter().map(|skip| &skip.position));
+        let said = format!("{places:?} {:?} {:?}", source.unread_fields, source.unread);
+        (reading.history.finish(), said)
+    }
+
+    #[test]
+    fn columns_read_what_the_mapper_would() {
+        let mut state = 5_u64;
+        let mut below = |bound: usize| {
+            state = state.wrapping_mul(6_364_136_223_846_793_005).wrapping_add(1_442_695_040_888_963_407);
+            (state >> 33) as usize % bound
+        };
+
+        for Spelling { mapping, fields } in SPELLINGS {
+            let mapping: HistoryMapping = toml::from_str(mapping).unwrap();
+            let mut operations = 0;
+            for _ in 0..20 {
+                let record = |_| {
+                    // The first values are the usual ones.
+                    let mut choose = |values: &[&'static str]| values[below(values.len()).min(below(values.len()))];
+                    let chosen =
+                        fields.iter().map(|(name, values)| (name, choose(values))).filter(|(_, it)| !it.is_empty());
+                    Value::Map(chosen.map(|(name, value)| (Value::str(name), json_value(value).unwrap())).collect())
+                };
+                let records = Vec::from_iter((0..100).map(record));
+
+                let ((flat, said), (mapped, expected)) =
+                    (assemble(&records, &mapping, true), assemble(&records, &mapping, false));
+                assert_eq!(
+                    (flat.operations(), flat.failures()),
+                    (mapped.operations(), mapped.failures()),
+                    "{records:?}"
+                );
+                assert_eq!(said, expected, "{records:?}");
+                operations += flat.len();
+            }
+            assert!(operations > 200, "{operations} of {fields:?}");
+        }
     }
 }

@@ -5,11 +5,12 @@
 
 use super::cells::brief;
 use super::infer::stated_unit;
-use super::jsonl_line::{Fields, is_endless};
 use super::kind::Kind;
 use super::recorded_unit::{UNIT_FIELD, states_nanoseconds};
+use super::says::Fields;
 use crate::Reading;
 use crate::options::history::HistoryMapping;
+use crate::syntax::cell::Cell;
 use crate::text::dates::date_advice;
 use crate::text::names::field;
 use crate::text::times::{self, TimeUnit};
@@ -21,6 +22,54 @@ const EPOCH_NANOSECONDS: f64 = 1e18;
 
 /// A clock without dates jumps back by more than this when it passes midnight, or one o'clock with 12 hours.
 const LONGEST_WITHOUT_DATES: i64 = 10 * 3600 * 1_000_000_000;
+
+/// Users of Porcupine record a timeout as a return at the largest integer of their language.
+pub(super) fn is_endless(time: &Value) -> bool {
+    match time {
+        Value::Int(time) => is_endless_integer(*time),
+        Value::BigInt(digits) => digits.parse::<u64>().is_ok(),
+        Value::Float(time) => (OPEN as f64..=u64::MAX as f64).contains(&time.get()) || time.get() == f64::INFINITY,
+        _ => false,
+    }
+}
+
+#[inline(always)]
+pub(super) fn is_endless_integer(time: i64) -> bool {
+    const MAX_SAFE_INTEGER: i64 = (1 << 53) - 1;
+    matches!(time, MAX_SAFE_INTEGER | OPEN)
+}
+
+/// How the times in a field are written, if they are like those of the first records.
+#[derive(Clone, Copy, Debug, PartialEq)]
+pub(super) enum Scale {
+    Dates,
+    Numbers(TimeUnit),
+    /// Whole nanoseconds, although nothing says so. Smaller ones than `least` need a stated unit.
+    Bare {
+        least: i64,
+    },
+}
+
+impl Scale {
+    /// `None` for a time that [`Clock::read`] must look at.
+    pub(super) fn nanoseconds(self, cell: &Cell<'_>) -> Option<i64> {
+        match (self, cell) {
+            (_, Cell::Integer { number, .. } | Cell::Other(Value::Int(number))) => self.of_integer(*number),
+            (Self::Numbers(unit), Cell::Other(number @ Value::Float(_))) => unit.nanoseconds(number),
+            (Self::Dates, Cell::Text(text)) => times::instant(text).filter(|nanos| *nanos != 0),
+            _ => None,
+        }
+    }
+
+    #[inline(always)]
+    pub(super) fn of_integer(self, number: i64) -> Option<i64> {
+        match self {
+            Self::Bare { least } => (number >= least).then_some(number),
+            Self::Numbers(unit) => unit.nanoseconds(&Value::Int(number)),
+            Self::Dates => None,
+        }
+    }
+}
 
 #[derive(Default)]
 pub(super) struct Clock {
@@ -42,6 +91,18 @@ pub(super) struct Clock {
 /// The unit that is stated for durations.
 fn duration_unit(mapping: &HistoryMapping) -> Option<TimeUnit> {
     mapping.duration_unit.or_else(|| stated_unit(mapping.duration.as_ref()?))
+}
+
+/// The unit of the numbers in the field `name`, which has the role `own`.
+fn unit_of(mapping: &HistoryMapping, name: &str, own: &str) -> Option<TimeUnit> {
+    let stated = if own == "duration" { duration_unit(mapping) } else { stated_unit(name) };
+    let of_others = || [&mapping.call, &mapping.ret].into_iter().flatten().find_map(|path| stated_unit(path));
+    stated.or(mapping.time_unit).or_else(of_others)
+}
+
+/// Whether durations have a unit that calls without one must not be assumed to share.
+fn has_coarse_durations(mapping: &HistoryMapping) -> bool {
+    mapping.duration.is_some() && duration_unit(mapping).is_some_and(|unit| unit != TimeUnit::Nanoseconds)
 }
 
 impl Clock {
@@ -67,6 +128,24 @@ impl Clock {
     /// Whether the times that were read have a unit that is no guess.
     pub(super) fn knows_unit(&self) -> bool {
         self.has_stated_unit || self.has_dates == Some(true)
+    }
+
+    /// `None` if each time in the field `name`, which has the role `own`, needs [`Self::read`].
+    pub(super) fn scale(&self, mapping: &HistoryMapping, sample: &[Value], name: &str, own: &str) -> Option<Scale> {
+        if own == "duration" {
+            return duration_unit(mapping).filter(|_| !self.has_bare_durations).map(Scale::Numbers);
+        }
+
+        let paths = [&mapping.time, &mapping.call, &mapping.ret].into_iter().flatten();
+        let times = paths.flat_map(|path| sample.iter().filter_map(|record| field(record, path)));
+        let is_number = |time: &Value| !is_endless(time) && times::magnitude(time).is_some_and(|number| number > 0.0);
+        let is_date = |time: &Value| time.as_str().is_some() && times::magnitude(time).is_none();
+        if times.clone().any(is_date) {
+            return (!times.clone().any(is_number)).then_some(Scale::Dates);
+        }
+
+        let least = if own == "call" && has_coarse_durations(mapping) { EPOCH_NANOSECONDS as i64 } else { i64::MIN };
+        Some(unit_of(mapping, name, own).map_or(Scale::Bare { least }, Scale::Numbers))
     }
 
     pub(super) fn read(
@@ -111,10 +190,7 @@ impl Clock {
     fn time(&mut self, mapping: &HistoryMapping, name: &str, own: &str, value: &Value) -> Result<Option<i64>, String> {
         let number = times::magnitude(value);
         let is_text = value.as_str().is_some() && number.is_none() || matches!(value, Value::Map(_));
-        let stated = if own == "duration" { duration_unit(mapping) } else { stated_unit(name) };
-        let of_end = || duration_unit(mapping).filter(|_| mapping.duration.is_some());
-        let of_others = || [&mapping.call, &mapping.ret].into_iter().flatten().find_map(|path| stated_unit(path));
-        let unit = stated.or(mapping.time_unit).or_else(of_others);
+        let unit = unit_of(mapping, name, own);
         let nanos = match (value, own) {
             (_, "return") if is_endless(value) => return Ok(Some(OPEN)),
             (Value::Str(text), "duration") if is_text => times::duration(text),
@@ -131,7 +207,7 @@ impl Clock {
             (Value::Str(text), _) if is_text => times::instant(text),
             (_, "call")
                 if unit.is_none()
-                    && of_end().is_some_and(|unit| unit != TimeUnit::Nanoseconds)
+                    && has_coarse_durations(mapping)
                     && number.is_some_and(|time| time < EPOCH_NANOSECONDS) =>
             {
                 return Err(format!("`{name}` has no unit, but the duration has; set `time-unit` in [history]"));

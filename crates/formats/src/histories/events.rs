@@ -6,6 +6,7 @@
 use super::calls::{Calls, Invocation};
 use super::cells::brief;
 use super::inventory::Inventory;
+use super::jepsen_edn::Names;
 use super::kind::Kind;
 use super::suspects::Suspects;
 use crate::outcome::UnreadField;
@@ -51,8 +52,7 @@ pub(super) struct Events {
     functions: Vec<Option<Arc<str>>>,
     /// The clients with a keyword as their name that have a pending call.
     keyword_calls: BTreeSet<Arc<str>>,
-    /// The names of micro-operations, which all transactions share.
-    names: Strings,
+    pub(super) names: Names,
     is_literal: bool,
     inventory: Inventory,
 }
@@ -107,7 +107,7 @@ impl Events {
         {
             self.functions.push(event.function.clone());
         }
-        let transaction = name_micro_operations(&mut event, &mut self.names);
+        let transaction = name_micro_operations(&mut event, &mut self.names.texts);
         // Jepsen's long-fork workload calls its transactions `read` and `write`.
         if transaction && event.function.as_deref().is_none_or(|name| matches!(name, "read" | "write")) {
             event.function = Some("txn".into());
@@ -291,7 +291,11 @@ fn may_be_tuple(event: &Event) -> bool {
         return true;
     }
     let function = event.function.as_deref().unwrap_or_default();
-    split_tuple(function, &event.value).is_some_and(|(_, value)| function != "cas" || value.as_pair().is_some())
+    match event.value.as_list() {
+        Some([_, value]) => function != "cas" || value.as_pair().is_some(),
+        Some([_, _, _]) => function == "cas",
+        _ => false,
+    }
 }
 
 /// The parts of `[key value]`. A `cas` may be `[key old new]` too.

@@ -9,9 +9,11 @@ use super::kind::Kind;
 use crate::stream::at::At;
 use crate::syntax::edn::begins_operation;
 use crate::syntax::edn_forms::{Forms, Found};
+use crate::syntax::strings::Strings;
 use crate::{Format, KeyMode, Reading, Source};
 use causet_checkers::history::Value;
 use causet_checkers::vocabulary::fields::OWN;
+use foldhash::HashMap;
 use std::collections::BTreeMap;
 use std::io;
 use std::sync::Arc;
@@ -31,14 +33,17 @@ pub(super) fn read_operations(
     into: &mut Reading,
 ) -> io::Result<()> {
     let mut events = Events::new(mode, source);
-    let key = source.options().mapping.key.clone();
+    let (key, is_literal) = (source.options().mapping.key.clone(), source.options().is_literal);
     Forms::new(source).each(|at, found| {
         let event = match found {
+            Found::Map(pairs) if key.is_none() && !is_literal && pairs.iter().all(|(name, _)| is_jepsens(name)) => {
+                Fields::of(pairs).and_then(|fields| fields.event(at, Value::Nil, &mut events.names))
+            }
             Found::Map(mut pairs) => {
                 super::selectors::take_commit_version(&mut pairs);
                 key.iter().for_each(|paths| take_key(&mut pairs, paths.all(), &mut events.keyed));
                 let others = events.kept_fields(at, &pairs);
-                Fields::of(pairs).and_then(|fields| fields.event(at, others))
+                Fields::of(pairs).and_then(|fields| fields.event(at, others, &mut events.names))
             }
             Found::Bad(reason) => Err(reason.into_owned()),
         };
@@ -47,6 +52,11 @@ pub(super) fn read_operations(
     source.unread_fields = events.unread_fields();
     events.finish(into);
     Ok(())
+}
+
+/// Whether a field is one that every operation may have, and that needs no second look.
+fn is_jepsens(name: &Value) -> bool {
+    matches!(name.as_str(), Some(":process" | ":type" | ":f" | ":key" | ":value" | ":time" | ":index"))
 }
 
 /// Makes further fields of an operation map a part of its key, which is `:key` or the first item of `:value`.
@@ -165,19 +175,44 @@ impl Fields {
     }
 
     /// The event; `None` for events of the nemesis.
-    pub(super) fn event(self, at: At, others: Value) -> Result<Option<Event>, String> {
+    pub(super) fn event(self, at: At, others: Value, names: &mut Names) -> Result<Option<Event>, String> {
         let kind = self.kind()?;
-        let Some(process) = process_name(self.process.unwrap_or_default())? else { return Ok(None) };
+        let Some(process) = names.process(self.process.unwrap_or_default())? else { return Ok(None) };
         if process.starts_with(':') && self.function.as_ref().is_none_or(|name| name.as_str().is_none()) {
             return Ok(None);
         }
         let function = match &self.function {
             None | Some(Value::Nil) => None,
-            Some(name) => Some(function_name(name)?),
+            Some(name) => Some(names.function(name)?),
         };
         let time = self.time.and_then(|time| time.as_int());
         let value = self.value.unwrap_or_default();
         Ok(Some(Event { at, kind, process, function, key: self.key, value, time, fields: others }))
+    }
+}
+
+/// Shares the names that many events have.
+#[derive(Default)]
+pub(super) struct Names {
+    pub(super) texts: Strings,
+    numbers: HashMap<i64, Arc<str>>,
+}
+
+impl Names {
+    fn process(&mut self, process: Value) -> Result<Option<Arc<str>>, String> {
+        match process {
+            Value::Int(number) => {
+                Ok(Some(self.numbers.entry(number).or_insert_with(|| number.to_string().into()).clone()))
+            }
+            other => process_name(other),
+        }
+    }
+
+    fn function(&mut self, name: &Value) -> Result<Arc<str>, String> {
+        match name.as_str().and_then(|name| name.strip_prefix(':')) {
+            Some(keyword) => Ok(self.texts.get(keyword)),
+            None => function_name(name),
+        }
     }
 }
 

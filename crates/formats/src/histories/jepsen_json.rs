@@ -55,7 +55,8 @@ fn event(value: Value, at: At, key: &[String], events: &mut Events) -> Result<Op
     if fields.process.as_ref().and_then(Value::as_str) == Some("nemesis") {
         return Ok(None);
     }
-    fields.event(at, events.kept_fields(at, &pairs))
+    let others = events.kept_fields(at, &pairs);
+    fields.event(at, others, &mut events.names)
 }
 
 #[cfg(test)]

@@ -4,8 +4,11 @@
 //! Arrays and indented objects are read one after the other.
 
 use super::assemble::Assembly;
-use super::infer::is_operation;
-use super::jsonl_line::{Says, parse_line};
+use super::clock::Clock;
+use super::columns::{Column, Columns};
+use super::flat::{FlatRecord, Memory};
+use super::infer::{infer, is_operation};
+use super::says::Says;
 use crate::options::MAX_DEPTH;
 use crate::stream::at::At;
 use crate::stream::filter::is_indented;
@@ -14,14 +17,13 @@ use crate::stream::in_order::{self, Next, locked};
 use crate::stream::lines::{CHUNK, Chunk, Lines, Piece, each_line, is_comment};
 use crate::syntax::json_tokens::Tokens;
 use crate::syntax::records::{self, InnerPositions, Notation, Records, SAMPLE};
-use crate::syntax::strings::Strings;
 use crate::syntax::values::{Bad, Json, write_json};
 use crate::text::names::field;
-use crate::{Format, HEAD, Reading, Source, Writes};
+use crate::{Format, HEAD, HistoryMapping, Reading, Source, Writes};
 use causet_checkers::history::{History, OPEN, Status, Value};
 use std::collections::BTreeSet;
 use std::io::{self, Write};
-use std::sync::Mutex;
+use std::sync::{LazyLock, Mutex};
 
 /// The format.
 pub(crate) const FORMAT: Format = Format {
@@ -78,27 +80,35 @@ fn read(source: &mut Source, into: &mut Reading) -> io::Result<()> {
     };
     let is_array =
         text.strip_prefix(b"[").is_some_and(|rest| matches!(rest.trim_ascii_start().first(), Some(b'{' | b']')));
+    let (columns, nesting) = (assembly.columns.clone(), options.limits.nesting);
     if is_array || is_indented(text) && (head.len() == HEAD || Json::new(text).record().is_ok()) {
-        let mut documents = Records::new(source, Notation::Json);
-        while let Some((at, document)) = documents.next()? {
+        let (mut documents, mut memory) = (Records::new(source, Notation::Json), Memory::default());
+        loop {
+            documents.pass_while(|at, text| {
+                let mut tokens = Tokens::new(text, nesting);
+                let flat = columns.as_deref()?.read_object(&mut tokens, &mut memory)?;
+                assembly.flat_record(at, flat).then(|| text[..text.len() - tokens.rest().len()].trim_ascii_end().len())
+            })?;
+            let Some((at, document)) = documents.next()? else { break };
             add(&mut assembly, at, document, documents.last_text());
         }
     } else {
-        let (is_own, mut lines) = (assembly.mapper.is_own(), Lines::new(source));
-        let mut noted_fields = 0;
+        let mut lines = Lines::new(source);
         let mut take = |at: At, line: Line<'_>| match line {
-            Line::Own(says) => assembly.own_line(at, says),
-            Line::Other(document) => add(&mut assembly, at, document, &[]),
-            // Only the first in the file counts, because the chunks depend on the number of threads.
-            Line::PassedOver { record, fields } => {
-                if fields & !noted_fields != 0 {
-                    noted_fields |= fields;
-                    assembly.mapper.unused.note_passed_over(at, &record);
+            Line::Flat { record, text } => {
+                if !assembly.flat_record(at, record) {
+                    add(
+                        &mut assembly,
+                        at,
+                        Json::new(text).nested_up_to(nesting).record().map_err(|bad| bad.reason.into()),
+                        &[],
+                    );
                 }
             }
+            Line::Other(document) => add(&mut assembly, at, document, &[]),
             Line::Comment => into.ignored.logs += 1,
         };
-        let parser = Parser { is_own, nesting: options.limits.nesting, caches: Mutex::default() };
+        let parser = Parser { columns: columns.as_deref(), nesting, memories: Mutex::default() };
         while let Some(piece) = lines.next()? {
             match piece {
                 Piece::Lines { at, bytes } => parser.block(Chunk { at, bytes }, &mut take),
@@ -115,26 +125,36 @@ const PLAIN_LINES: usize = 20;
 
 /// Whether the first lines leave nothing to infer: they have causet's own names, and no value that may be `[key, value]`.
 fn is_plain(text: &[u8]) -> bool {
-    let (mut strings, whole) = (Strings::default(), memchr::memrchr(b'\n', text).unwrap_or(text.len()));
+    static OWN: LazyLock<Option<Columns>> =
+        LazyLock::new(|| Columns::resolve(&infer(&HistoryMapping::default(), &[], &[]), &Clock::default(), &[]));
+    let Some(own) = &*OWN else { return false };
+
+    let (mut memory, whole) = (Memory::default(), memchr::memrchr(b'\n', text).unwrap_or(text.len()));
     let mut lines = each_line(At::START, &text[..whole]).take(PLAIN_LINES);
-    let mut parse = |line| parse_line(Tokens::new(str::from_utf8(line).ok()?, MAX_DEPTH), &mut strings, &mut 0);
-    lines.all(|(_, line)| match parse(line) {
-        Some(Says::Event { key: None, value, function, .. }) => {
+    let mut read = |line| flat_line(own, str::from_utf8(line).ok()?, MAX_DEPTH, &mut memory);
+    let are_plain = lines.all(|(_, line)| match read(line) {
+        Some(FlatRecord { says: Says::Event { key: None, value, function, .. }, .. }) => {
             value.as_pair().is_none() || matches!(&*function, "cas" | "txn")
         }
-        says => says.is_some(),
-    })
+        Some(FlatRecord { says: Says::Operation { .. }, columns }) => {
+            columns & own.select(|column| column == Column::Value) == 0
+        }
+        other => other.is_some(),
+    });
+    are_plain && memory.has_own_words()
 }
 
 enum Line<'a> {
-    Own(Says<'a>),
+    Flat { record: FlatRecord<'a>, text: &'a [u8] },
     Other(Result<Value, String>),
-    /// Comes beside an own line that has a further field for the first time in its chunk. `fields` has a bit for each.
-    PassedOver {
-        record: Value,
-        fields: u16,
-    },
     Comment,
+}
+
+#[inline(always)]
+fn flat_line<'a>(columns: &'a Columns, line: &'a str, nesting: usize, memory: &mut Memory) -> Option<FlatRecord<'a>> {
+    let mut tokens = Tokens::new(line, nesting);
+    let record = columns.read_object(&mut tokens, memory)?;
+    if tokens.rest().is_empty() { Some(record) } else { None }
 }
 
 /// A line that needs the mapper, with the position of its error if it has one.
@@ -233,17 +253,17 @@ fn names_operation(line: &[u8], cut: bool) -> Option<bool> {
     }
 }
 
-/// Parses lines, with a cache of keys for each thread.
-struct Parser {
-    is_own: bool,
+/// Parses lines, with a memory for each thread.
+struct Parser<'c> {
+    columns: Option<&'c Columns>,
     nesting: usize,
     /// Those that no thread is using.
-    caches: Mutex<Vec<Strings>>,
+    memories: Mutex<Vec<Memory>>,
 }
 
-impl Parser {
+impl Parser<'_> {
     /// Passes the lines of a block to `take`, in order.
-    fn block<'a>(&self, block: Chunk<'a>, take: &mut (impl FnMut(At, Line<'a>) + Send)) {
+    fn block<'a>(&'a self, block: Chunk<'a>, take: &mut (impl FnMut(At, Line<'a>) + Send)) {
         if rayon::current_num_threads() == 1 || block.bytes.len() <= CHUNK {
             return self.chunk(block, take);
         }
@@ -255,46 +275,26 @@ impl Parser {
         });
     }
 
-    fn chunk<'a>(&self, Chunk { at, bytes }: Chunk<'a>, take: impl FnMut(At, Line<'a>)) {
-        let mut strings = locked(&self.caches).pop().unwrap_or_default();
-        parse_lines(at, bytes, (self.is_own, self.nesting), &mut strings, take);
-        locked(&self.caches).push(strings);
-    }
-}
-
-fn parse_lines<'a>(
-    first: At,
-    bytes: &'a [u8],
-    (is_own, nesting): (bool, usize),
-    strings: &mut Strings,
-    mut take: impl FnMut(At, Line<'a>),
-) {
-    let text = std::str::from_utf8(bytes).ok();
-    let mut passed_over = 0;
-    for (at, line) in each_line(first, bytes) {
-        let start = (at.byte - first.byte) as usize;
-        let text = text.and_then(|text| text.get(start..start + line.len()));
-        let text = text.or_else(|| str::from_utf8(line).ok());
-        let mut fields = 0;
-        let says = match text {
-            Some(text) if is_own => parse_line(Tokens::new(text, nesting), strings, &mut fields),
-            _ => None,
-        };
-        match says {
-            Some(says) => {
-                take(at, Line::Own(says));
-                if fields & !passed_over != 0
-                    && let (_, Line::Other(Ok(record))) = other_line(at, line, nesting)
-                {
-                    passed_over |= fields;
-                    take(at, Line::PassedOver { record, fields });
+    fn chunk<'a>(&'a self, Chunk { at: first, bytes }: Chunk<'a>, mut take: impl FnMut(At, Line<'a>)) {
+        let mut memory = locked(&self.memories).pop().unwrap_or_default();
+        let whole = str::from_utf8(bytes).ok();
+        for (at, line) in each_line(first, bytes) {
+            let start = (at.byte - first.byte) as usize;
+            let text =
+                whole.and_then(|whole| whole.get(start..start + line.len())).or_else(|| str::from_utf8(line).ok());
+            let record = match (self.columns, text) {
+                (Some(columns), Some(text)) => flat_line(columns, text, self.nesting, &mut memory),
+                _ => None,
+            };
+            match record {
+                Some(record) => take(at, Line::Flat { record, text: line }),
+                None => {
+                    let (at, line) = other_line(at, line, self.nesting);
+                    take(at, line);
                 }
             }
-            None => {
-                let (at, line) = other_line(at, line, nesting);
-                take(at, line);
-            }
         }
+        locked(&self.memories).push(memory);
     }
 }
 
@@ -526,11 +526,11 @@ mod tests {
     }
 
     fn is_own(line: &str) -> bool {
-        parse_line(Tokens::new(line, MAX_DEPTH), &mut Strings::default(), &mut 0).is_some()
+        is_plain(line.as_bytes())
     }
 
     #[test]
-    fn own_lines_say_the_same_as_through_the_mapper() {
+    fn lines_say_the_same_as_items_of_an_array() {
         let mut random = Random(11);
         let lines: Vec<String> = (0..500).map(|_| random.line()).collect();
         assert!(lines.iter().all(|line| is_own(line)));

@@ -3,23 +3,24 @@
 use super::advice::{FIRST_VERSION, Guess, quoted};
 use super::cells::{at, brief, is_error, is_zero, name_of, process_of, text, value_at};
 use super::clock::Clock;
+use super::columns::Columns;
 use super::evidence::Evidence;
 use super::infer;
 use super::infer::Inferred;
-use super::jsonl_line::{Fields, Says};
 use super::kind::Kind;
 use super::pending::PendingCalls;
 use super::refusal::Refusal;
 use super::roles::{Leftovers, Roles};
+use super::says::{Fields, Says};
 use super::selectors::Selectors;
 use super::unused::{Further, Unused};
 use super::values;
-use crate::options::history::{HistoryMapping, Meaning, OneOrMore, Role};
+use crate::options::history::{HistoryMapping, Meaning, OneOrMore, OperationMapping, Role};
 use crate::outcome::Skip;
 use crate::stream::at::At;
 use crate::text::names::{covers, field, fields, plain_name, same_name, word};
 use crate::{KeyMode, Reading, Source};
-use causet_checkers::history::Value;
+use causet_checkers::history::{HistoryBuilder, Value};
 use causet_checkers::vocabulary::fields::ERROR;
 use causet_checkers::vocabulary::operations::{
     COLLECTIONS, DELETES, SYNONYMS, has_no_result, is_acquire, is_observation, null_is_answer,
@@ -36,7 +37,7 @@ pub(super) struct Mapper {
     pub(super) has_tuples: bool,
     merges: bool,
     is_literal: bool,
-    pending: PendingCalls,
+    pub(super) pending: PendingCalls,
     /// By function: the first record that only the default of `process` has given to the nemesis.
     markers: BTreeMap<String, At>,
     clock: Clock,
@@ -61,6 +62,29 @@ pub(super) fn meaning_of_code(status: &str) -> Option<Meaning> {
         408 | 500..600 => Some(Meaning::Info),
         _ => None,
     }
+}
+
+/// Whether a word for a failure or an error leaves open if its operation happened, and the mapping does not say so either.
+pub(super) fn is_vague(mapping: &HistoryMapping, word: &str) -> bool {
+    mapping.own_meaning(word).is_none() && NOT_OK.iter().chain(&FAIL[1..]).any(|vague| same_name(vague, word))
+}
+
+/// The `word` that a status is, or the one that it stands for as a flag.
+pub(super) fn status_word(mapping: &HistoryMapping, status: &Value, word: String) -> String {
+    let path = mapping.status.as_ref().filter(|_| mapping.own_meaning(&word).is_none());
+    path.and_then(|path| infer::flag(path, status)).map_or(word, str::to_owned)
+}
+
+/// Whether the model lets an operation return `false` at any time.
+pub(super) fn may_be_busy(function: &str) -> bool {
+    let name = plain_name(function);
+    is_acquire(&name) || COLLECTIONS[0].contains(&&*name)
+}
+
+/// Whether an output may say how its operation ended: that of a change without a result, or one in a field that may hold both.
+pub(super) fn may_return_outcome(mapping: &HistoryMapping, function: &str) -> bool {
+    matches!(&mapping.output, Some(OneOrMore::One(path)) if path.eq_ignore_ascii_case("result"))
+        || has_no_result(function)
 }
 
 impl Mapper {
@@ -99,9 +123,9 @@ impl Mapper {
         }
     }
 
-    /// Whether lines with causet's own names need no mapping.
-    pub(super) fn is_own(&self) -> bool {
-        self.inferred.is_own && !self.is_literal
+    /// The roles of the fields in records that need no mapper.
+    pub(super) fn columns(&self, sample: &[Value]) -> Option<Columns> {
+        Columns::resolve(&self.inferred, &self.clock, sample).filter(|_| !self.is_literal)
     }
 
     /// Whether each record has the fields of all operations, with zeros in those that it does not use.
@@ -109,7 +133,13 @@ impl Mapper {
         self.inferred.has_structs
     }
 
-    pub(super) fn says(&mut self, at_record: At, record: &Value) -> Result<Says<'static>, String> {
+    /// `events` has the calls so far.
+    pub(super) fn says(
+        &mut self,
+        at_record: At,
+        record: &Value,
+        events: &HistoryBuilder,
+    ) -> Result<Says<'static>, String> {
         let mapping = &self.inferred.mapping;
         let process = process_of(mapping, record)?;
         if matches!(process.as_deref(), Some("nemesis" | ":nemesis")) {
@@ -128,6 +158,7 @@ impl Mapper {
             Some(_) => Some(Kind::Ok),
             None => self.outcome(at_record, record, kind)?,
         };
+        let name = name.or_else(|| self.name_of_flat_call(process.as_deref()?, kind?, events));
         let (process, name) = self.pair((at_record, record), kind, process, name)?;
         let kind = kind.map(|kind| if kind == Meaning::Invoke { Kind::Invoke } else { outcome.unwrap_or(Kind::Ok) });
         let mut fields = Fields {
@@ -216,11 +247,10 @@ impl Mapper {
                 inventory.note(at, function, (path, value));
             }
         }
-        let may_be_busy = || is_acquire(&plain_name(function)) || COLLECTIONS[0].contains(&&*plain_name(function));
         let is_refused =
             matches!(found.kind.or(found.status), None | Some(Kind::Ok)) && found.result() == Some(&Value::Bool(false));
         // In causet's own format, that is the defined meaning; the check names a refusal that has no reason.
-        if is_refused && !self.inferred.is_own && !self.is_literal && may_be_busy() {
+        if is_refused && !self.inferred.is_own && !self.is_literal && may_be_busy(function) {
             let advice =
                 "# false is not checked: the model may refuse at any time. In a `map`, `put-if-absent` may not";
             inventory.advise(at, &format!("{function}.output"), || advice.to_owned());
@@ -265,9 +295,9 @@ impl Mapper {
         self.roles.has_wrapped(process)
     }
 
-    /// Such a return, if it has only causet's own fields.
+    /// Such a return, if it was read by its columns.
     #[cold]
-    pub(super) fn own_return<'a>(&mut self, says: Says<'a>) -> Result<Says<'a>, String> {
+    pub(super) fn flat_return<'a>(&mut self, says: Says<'a>) -> Result<Says<'a>, String> {
         let Says::Event { process, function, kind, key, value, time, .. } = says else { return Ok(says) };
         let mut fields = Fields {
             process: Some(process.into_owned().into()),
@@ -287,7 +317,7 @@ impl Mapper {
     pub(super) fn pending_failures(&mut self, time: Option<i64>) -> Vec<Result<Says<'static>, String>> {
         let pending = self.roles.announced().into_iter().map(|names| {
             let [process, function] = names.map(Into::into);
-            self.own_return(Says::Event {
+            self.flat_return(Says::Event {
                 process,
                 function,
                 kind: Kind::Info,
@@ -326,14 +356,8 @@ impl Mapper {
     fn refusal(&self, record: &Value, kind: Option<Meaning>) -> Option<Refusal> {
         let mapping = &self.inferred.mapping;
         let mut paths = [&mapping.status, &mapping.error].into_iter().flatten();
-        let of = |path: &String| {
-            let (value, is_status) = (field(record, path)?, Some(path) == mapping.status.as_ref());
-            let word = word(value)?;
-            match mapping.own_meaning(&word) {
-                Some(meaning) => Refusal::stated(meaning),
-                None => value.as_str().and_then(Refusal::of).or(Refusal::of_code(&word).filter(|_| is_status)),
-            }
-        };
+        let of =
+            |path: &String| Refusal::in_field(mapping, field(record, path)?, Some(path) == mapping.status.as_ref());
         let has_returned = matches!(kind, None | Some(Meaning::Return | Meaning::Ok));
         let refusal = paths.find_map(of);
         refusal.filter(|_| has_returned)
@@ -343,9 +367,8 @@ impl Mapper {
     fn outcome(&mut self, at_record: At, record: &Value, kind: Option<Meaning>) -> Result<Option<Kind>, String> {
         let mapping = &self.inferred.mapping;
         let status = text(record, mapping.status.as_ref(), "status")?;
-        let flag =
-            mapping.status.as_ref().filter(|_| status.as_ref().is_some_and(|it| mapping.own_meaning(it).is_none()));
-        let status = flag.and_then(|path| infer::flag(path, field(record, path)?)).map(str::to_owned).or(status);
+        let recorded = at(record, mapping.status.as_ref(), "status");
+        let status = status.zip(recorded).map(|(word, recorded)| status_word(mapping, recorded, word));
         let error = ERROR.iter().find_map(|own| {
             let error = at(record, mapping.error.as_ref(), own).filter(|it| is_error(mapping, it))?;
             Some((mapping.error.as_deref().unwrap_or(own), error))
@@ -374,7 +397,7 @@ impl Mapper {
             (Some(Meaning::Info), Some(Meaning::Fail)) if is_one_of(NOT_OK) => of_error,
             _ => meaning,
         };
-        let is_vague = said.is_none() || is_one_of(NOT_OK) || is_one_of(&FAIL[1..]);
+        let is_vague = said.as_ref().is_none_or(|said| is_vague(mapping, said));
         let inventory = &mut self.unused.inventory;
         let guessed = match error.filter(|(path, _)| !inventory.is_excused(path) && (is_vague || !inventory.is_jepsen))
         {
@@ -403,11 +426,9 @@ impl Mapper {
         }
     }
 
-    /// Takes a word in the output for the outcome: of a change that has no result, or in a field that may hold both.
+    /// Takes a word in the output for the outcome, where it may be one.
     fn outcome_in_output(&mut self, at: At, fields: &mut Fields<'static>) {
-        let is_both =
-            matches!(&self.inferred.mapping.output, Some(OneOrMore::One(path)) if path.eq_ignore_ascii_case("result"));
-        let may_be = is_both || fields.function.as_deref().is_some_and(has_no_result);
+        let may_be = may_return_outcome(&self.inferred.mapping, fields.function.as_deref().unwrap_or_default());
         let gave_up = |word: &str| {
             is_timeout(word) && fields.function.as_deref().is_some_and(null_is_answer) && !self.inferred.is_own
         };
@@ -427,6 +448,15 @@ impl Mapper {
             *(if fields.kind.is_some() { &mut fields.kind } else { &mut fields.status }) = Some(outcome);
             fields.output = None;
         }
+    }
+
+    /// The name that a return leaves to a call which was read by its columns.
+    fn name_of_flat_call(&self, process: &str, kind: Meaning, events: &HistoryBuilder) -> Option<String> {
+        let mapping = &self.inferred.mapping;
+        let is_flat = kind != Meaning::Invoke && mapping.id.is_none() && !self.pending.has_latest(process);
+        let function = events.open_function(process).filter(|_| is_flat)?;
+        let is_renamed = |own: &OperationMapping| matches!(own, OperationMapping::Name(own) if own == function);
+        Some(mapping.operations.iter().find(|(_, own)| is_renamed(own)).map_or(function, |(name, _)| name).to_owned())
     }
 
     /// The process and the recorder's name of the operation, which a return may leave to its call.

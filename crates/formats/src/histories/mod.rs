@@ -1,7 +1,7 @@
 //! The formats of histories.
 //!
 //! `mapper` turns records into operations, with `[history]` and what `infer` proposes; `roles` and `operation` read conditions
-//! and outcomes. `inventory` lists the fields that remain, which can stand in the way of a verdict.
+//! and outcomes. Records that need none of that are read by their `columns`. `inventory` lists the fields that remain, which can stand in the way of a verdict.
 
 mod advice;
 mod assemble;
@@ -10,18 +10,19 @@ mod calls;
 mod cells;
 mod clock;
 pub(super) mod cobra;
+mod columns;
 pub(super) mod csv;
 pub(super) mod dbcop;
 pub(super) mod etcd;
 mod events;
 mod evidence;
+mod flat;
 mod infer;
 mod inventory;
 pub(super) mod jepsen_edn;
 pub(super) mod jepsen_json;
 pub(super) mod jepsen_log;
 pub(super) mod jsonl;
-mod jsonl_line;
 mod kind;
 mod mapper;
 mod omitted;
@@ -34,6 +35,7 @@ mod recorded_unit;
 mod refusal;
 mod roles;
 pub(super) mod rule_roles;
+mod says;
 mod selectors;
 mod suspects;
 #[cfg(test)]

@@ -5,8 +5,8 @@
 //!
 //! Go's `omitempty` omits a zero too. Unless some read has a written zero, the result may be one, if the object can hold one.
 
-use super::jsonl_line::Says;
 use super::kind::Kind;
+use super::says::Says;
 use crate::ReadOptions;
 use crate::omitted_result::{OmittedResult, is_zero};
 use crate::options::history::OperationMapping;

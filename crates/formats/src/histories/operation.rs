@@ -3,9 +3,9 @@
 use super::cells::is_zero;
 use super::evidence::last_name;
 use super::infer::is_among;
-use super::jsonl_line::Fields;
 use super::kind::Kind;
 use super::refusal::Refusal;
+use super::says::Fields;
 use crate::options::history::{HistoryMapping, Meaning, Role};
 use crate::text::names::{fields, plain_name, word};
 use causet_checkers::history::Value;

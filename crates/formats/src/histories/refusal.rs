@@ -1,7 +1,8 @@
 //! The two refusals that models check: a condition did not hold, or the key was absent.
 
-use crate::options::history::Meaning;
-use crate::text::names::plain_name;
+use crate::options::history::{HistoryMapping, Meaning};
+use crate::text::names::{plain_name, word};
+use causet_checkers::history::Value;
 use causet_checkers::vocabulary::outcomes::{MISMATCH, NO_KEY};
 
 /// What a store says when it refuses an operation for a reason that its state shows.
@@ -17,6 +18,15 @@ impl Refusal {
             word if MISMATCH.contains(&word) => Some(Self::Mismatch),
             word if NO_KEY.contains(&word) => Some(Self::NoKey),
             _ => None,
+        }
+    }
+
+    /// What the status or the error of a record names.
+    pub(super) fn in_field(mapping: &HistoryMapping, value: &Value, is_status: bool) -> Option<Self> {
+        let word = word(value)?;
+        match mapping.own_meaning(&word) {
+            Some(meaning) => Self::stated(meaning),
+            None => value.as_str().and_then(Self::of).or(Self::of_code(&word).filter(|_| is_status)),
         }
     }
 

@@ -3,10 +3,10 @@
 
 use super::cells::brief;
 use super::evidence::{Evidence, last_name};
-use super::jsonl_line::Fields;
 use super::kind::Kind;
 use super::operation::{Operation, Pending, says_deleted, truth};
 use super::refusal::Refusal;
+use super::says::Fields;
 use crate::options::history::{HistoryMapping, Meaning, Role};
 use crate::text::names::{field, fields, leaves, same_name};
 use causet_checkers::history::Value;

@@ -1,10 +1,10 @@
 //! The roles and words of an `[[extract.rule]]`. A span is read like a complete record whose fields are its attributes.
 
-use super::jsonl_line::Fields;
 use super::kind::Kind;
 use super::mapper::meaning_of_code;
 use super::refusal::Refusal;
 use super::roles::{Leftovers, Roles};
+use super::says::Fields;
 use super::selectors::Selectors;
 use crate::options::history::{FirstVersion, HistoryMapping, Meaning, OneOrMore, Role};
 use crate::text::names::fields;

@@ -2,9 +2,9 @@
 //! transaction. They become part of these operations, and stay unread in all others.
 
 use super::inventory::has_range;
-use super::jsonl_line::Fields;
 use super::kind::Kind;
 use super::roles::Leftovers;
+use super::says::Fields;
 use crate::options::history::{HistoryMapping, Role};
 use crate::text::names::same_name;
 use causet_checkers::history::Value;

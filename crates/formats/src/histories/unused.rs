@@ -3,10 +3,10 @@
 use super::cells::{is_zero, read_by};
 use super::infer::is_among;
 use super::inventory::Inventory;
-use super::jsonl_line::{Fields, Says};
 use super::kind::Kind;
 use super::recorded_unit::states_nanoseconds;
 use super::roles::Leftovers;
+use super::says::{Fields, Says};
 use super::suspects::{Suspects, is_of_call, may_be_result};
 use super::values::displaced;
 use crate::options::history::{HistoryMapping, OperationMapping, Shape};
@@ -168,15 +168,6 @@ impl Unused {
         further
     }
 
-    /// Notes the further fields of a line that was read without the mapper.
-    #[cold]
-    pub(super) fn note_passed_over(&mut self, at: At, record: &Value) {
-        let has_surplus_time = field(record, "call").is_some();
-        for field in fields(record).filter(|(name, _)| !OWN.contains(name) || *name == "time" && has_surplus_time) {
-            self.inventory.note(at, "", field);
-        }
-    }
-
     /// Notes the unread fields of a record. One that was probably meant as a missing field is an error: without its return, an
     /// operation would be concurrent with everything after it, and without its output, a read would have returned null.
     pub(super) fn note(&mut self, at: At, leftovers: &Leftovers<'_>, found: &Fields<'_>) -> Result<(), String> {
@@ -263,9 +254,9 @@ impl Unused {
         Some((*at, format!("no `{name}` has a result. {advice}")))
     }
 
-    /// Notes a record that has only causet's own fields.
+    /// Notes a record that was read by its columns.
     #[inline]
-    pub(super) fn note_own(&mut self, says: &Says<'_>) {
+    pub(super) fn note_flat(&mut self, says: &Says<'_>) {
         let returned = match says {
             Says::Event { function, kind: kind @ (Kind::Invoke | Kind::Ok), value, .. } => {
                 self.suspects.count((function, *kind == Kind::Ok));

@@ -4,8 +4,8 @@ use super::advice::quoted;
 use super::cells::{is_zero, one_value, shaped, value_at};
 use super::events::without_results;
 use super::infer::Inferred;
-use super::jsonl_line::Fields;
 use super::kind::Kind;
+use super::says::Fields;
 use crate::options::history::{HistoryMapping, OneOrMore, OperationMapping, Shape};
 use crate::text::names::{field, plain_name, same_name};
 use causet_checkers::history::Value;
@@ -29,7 +29,6 @@ pub(super) fn read(
             })
             .cloned(),
     };
-    let is_read = is_observation(function);
     // A return need not repeat all parts of the key of its call.
     let lacks_part = |key: &OneOrMore| key.all().iter().any(|path| field(record, path).is_none());
     let is_partial =
@@ -50,23 +49,8 @@ pub(super) fn read(
         Some(Kind::Ok) if own_output.is_some() || *has_structs && fields.output.is_some() => {}
         Some(Kind::Ok) if fields.output.is_some() && mapping.output.is_some() => {}
         Some(_) => fields.value = value,
-        None if value.is_none() || is_value_in(own_input) => {}
-        None if function == "txn" && fields.output.is_none() => {
-            fields.input = fields.input.take().or_else(|| Some(without_results(value.as_ref()?.as_list()?)));
-            fields.output = value;
-        }
-        None if (is_read || !is_literal && reads_keys(function)) && fields.output.is_none() => fields.output = value,
-        // Only the model knows which of the two it is.
-        None if is_literal && fields.input.is_none() && fields.output.is_none() => {
-            fields.input.clone_from(&value);
-            fields.output = value;
-        }
-        None if !is_read && fields.input.is_none() => fields.input = value,
-        None if value
-            .as_ref()
-            .is_some_and(|value| value.is_nil() || [&fields.input, &fields.output].contains(&&Some(value.clone()))) => {
-        }
-        None => return Err("expected `input` and `output` in a complete operation, not `value` beside them".into()),
+        None if is_value_in(own_input) => {}
+        None => value.map_or(Ok(()), |value| place_value(value, ValueSide::of(function, is_literal), fields))?,
     }
     if matches!(fields.kind.or(fields.status), None | Some(Kind::Ok)) {
         let output = if fields.value.is_some() { &mut fields.value } else { &mut fields.output };
@@ -79,6 +63,42 @@ pub(super) fn read(
     let reads_empty_text = *has_structs && !is_literal && forget_zeros(function, [own_input, own_output], fields);
     fields.function = Some(function.to_owned().into());
     Ok(reads_empty_text)
+}
+
+/// Which side of a complete operation its `value` is.
+#[derive(Clone, Copy)]
+pub(super) struct ValueSide {
+    is_transaction: bool,
+    is_read: bool,
+    reads_keys: bool,
+    is_literal: bool,
+}
+
+impl ValueSide {
+    pub(super) fn of(function: &str, is_literal: bool) -> Self {
+        let reads_keys = !is_literal && reads_keys(function);
+        Self { is_transaction: function == "txn", is_read: is_observation(function), reads_keys, is_literal }
+    }
+}
+
+/// Makes the `value` of a complete operation its input or its output.
+#[inline]
+pub(super) fn place_value(value: Value, side: ValueSide, fields: &mut Fields<'_>) -> Result<(), String> {
+    let Fields { input, output, .. } = fields;
+    if side.is_transaction && output.is_none() {
+        *input = input.take().or_else(|| Some(without_results(value.as_list()?)));
+        *output = Some(value);
+    } else if (side.is_read || side.reads_keys) && output.is_none() {
+        *output = Some(value);
+    } else if side.is_literal && input.is_none() && output.is_none() {
+        // Only the model knows which of the two it is.
+        (*input, *output) = (Some(value.clone()), Some(value));
+    } else if !side.is_read && input.is_none() {
+        *input = Some(value);
+    } else if !value.is_nil() && ![input.as_ref(), output.as_ref()].contains(&Some(&value)) {
+        return Err("expected `input` and `output` in a complete operation, not `value` beside them".into());
+    }
+    Ok(())
 }
 
 /// The usual values that [`read`] passes over because this operation has its own. An empty list states that it has no value.

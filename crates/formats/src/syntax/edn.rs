@@ -19,6 +19,9 @@ use crate::options::MAX_DEPTH;
 use causet_checkers::history::Value;
 use std::borrow::Cow;
 
+/// Room for the fields of one of Jepsen's operations.
+const OPERATION_FIELDS: usize = 8;
+
 #[derive(Debug, PartialEq)]
 pub(crate) enum Form {
     /// A map, possibly tagged, as key-value pairs in text order.
@@ -64,6 +67,7 @@ pub(crate) struct Parser<'a> {
 }
 
 impl<'a> Parser<'a> {
+    #[inline]
     pub(crate) fn new(bytes: &'a [u8], last: bool, column: usize, keywords: &'a mut Strings) -> Self {
         Self { bytes, at: 0, last, column, keywords, frames: Vec::new(), containers: 0, max_depth: MAX_DEPTH }
     }
@@ -80,7 +84,7 @@ impl<'a> Parser<'a> {
             let value = match self.bytes[start] {
                 b'(' => self.open(Frame::Items(Vec::new(), b')'), 1)?,
                 b'[' => self.open(Frame::Items(Vec::new(), b']'), 1)?,
-                b'{' => self.open(Frame::Map(Vec::new(), None, None), 1)?,
+                b'{' => self.open(Frame::Map(Vec::with_capacity(OPERATION_FIELDS), None, None), 1)?,
                 b'^' => self.open(Frame::Meta(false), 1)?,
                 b'#' => self.dispatch()?,
                 b')' | b']' | b'}' => match self.close(self.bytes[start])? {
@@ -108,6 +112,7 @@ impl<'a> Parser<'a> {
     }
 
     /// Skips white space, commas and comments. On success, at least one byte is left.
+    #[inline(always)]
     fn blank(&mut self) -> Result<(), Stop> {
         while let Some(byte) = self.bytes.get(self.at) {
             match byte {
@@ -195,6 +200,7 @@ impl<'a> Parser<'a> {
     }
 
     /// Adds a value to the innermost container. Returns the form if the value completes it.
+    #[inline(always)]
     fn deliver(&mut self, mut value: Value, start: usize) -> Result<Option<Form>, Stop> {
         loop {
             match self.frames.last_mut() {

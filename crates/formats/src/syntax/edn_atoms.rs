@@ -1,7 +1,7 @@
 //! The EDN parser's part for atoms: names, numbers, characters and strings.
 
 use super::edn::{Parser, Stop};
-use super::values::{number, unicode_escape};
+use super::values::{number, small_integer, unicode_escape};
 use crate::stream::encoding::WRONG_ENCODING;
 use causet_checkers::history::Value;
 use std::borrow::Cow;
@@ -9,10 +9,7 @@ use std::borrow::Cow;
 impl<'a> Parser<'a> {
     /// A word and its end.
     pub(super) fn token(&self, start: usize) -> Result<(&'a str, usize), Stop> {
-        let ends = |byte: &u8| {
-            matches!(byte, b'(' | b')' | b'[' | b']' | b'{' | b'}' | b'"' | b';' | b',' | b'\\' | b' ' | 0x09..=0x0d)
-        };
-        let end = match self.bytes[start..].iter().position(ends) {
+        let end = match self.bytes[start..].iter().position(|byte| ends_word(*byte)) {
             Some(length) => start + length,
             None if self.last => self.bytes.len(),
             None => return Err(Stop::More),
@@ -23,7 +20,30 @@ impl<'a> Parser<'a> {
         }
     }
 
+    /// An integer, or a keyword that has occurred before. Most atoms of a history are one of these.
+    #[inline(always)]
+    fn usual_atom(&mut self) -> Option<Value> {
+        let rest = &self.bytes[self.at..];
+        let (value, length) = match rest.first()? {
+            b':' => {
+                let length = rest.iter().position(|byte| ends_word(*byte))?;
+                (Value::Str(self.keywords.known(&rest[..length])?), length)
+            }
+            _ => {
+                let (number, length) = small_integer(rest)?;
+                (ends_word(*rest.get(length)?).then_some(Value::Int(number))?, length)
+            }
+        };
+        self.at += length;
+        Some(value)
+    }
+
+    #[inline(always)]
     pub(super) fn atom(&mut self) -> Result<Value, Stop> {
+        self.usual_atom().map_or_else(|| self.any_atom(), Ok)
+    }
+
+    fn any_atom(&mut self) -> Result<Value, Stop> {
         let (text, end) = self.token(self.at)?;
         let value = match text.as_bytes() {
             [b':', name @ ..] => {
@@ -144,6 +164,18 @@ impl<'a> Parser<'a> {
         };
         Ok((character, 1))
     }
+}
+
+#[inline(always)]
+fn ends_word(byte: u8) -> bool {
+    const ENDS: [bool; 256] = {
+        let (mut ends, mut rest) = ([false; 256], b"()[]{}\";,\\ \t\n\x0b\x0c\r".as_slice());
+        while let [first, others @ ..] = rest {
+            (ends[*first as usize], rest) = (true, others);
+        }
+        ends
+    };
+    ENDS[usize::from(byte)]
 }
 
 fn is_name(name: &[u8]) -> bool {

@@ -161,10 +161,10 @@ impl<'s> Forms<'s> {
 
     fn advance(&mut self, count: usize) {
         let passed = &self.buffer[self.next..self.next + count];
-        if let Some(feed) = memchr::memrchr(b'\n', passed) {
-            self.line_start = self.at.byte + feed as u64 + 1;
+        for feed in memchr::memchr_iter(b'\n', passed) {
+            (self.line_start, self.at.line) = (self.at.byte + feed as u64 + 1, self.at.line + 1);
         }
-        self.at = self.at.after(passed);
+        self.at.byte += count as u64;
         self.next += count;
         self.credit = self.credit.saturating_add(2 * count).min(1 << 40);
     }

@@ -67,7 +67,10 @@ fn parse(chunk: Chunk<'_>, nesting: usize, into: &mut Parsed) {
 
         match parser.form() {
             Ok(Form::Map(pairs)) if matches!(text[0], b'{' | b'#') && parser.consumed() == text.len() => {
-                into.maps.push(Map { at: at.after(&line[..line.len() - text.len()]), pairs: pairs.len() });
+                into.maps.push(Map {
+                    at: At { byte: at.byte + (line.len() - text.len()) as u64, ..at },
+                    pairs: pairs.len(),
+                });
                 into.pairs.extend(pairs);
             }
             _ => {

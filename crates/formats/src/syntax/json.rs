@@ -5,6 +5,8 @@
 //! the names of its fields; unknown fields are skipped. A value of the wrong type is recorded as an error at its
 //! position, so that it affects one span and not the whole file.
 
+use super::json_cursor::JsonCursor;
+use super::values::small_integer;
 use causet_checkers::beginning;
 use serde::Deserialize;
 use serde::de::{DeserializeSeed, Deserializer, IgnoredAny, MapAccess, SeqAccess, Visitor};
@@ -55,6 +57,11 @@ pub(crate) trait Decode<'de>: Sized + Default {
 
     fn decode<D: Deserializer<'de>>(input: D, at: At<'_>) -> Result<Self, D::Error> {
         input.deserialize_any(ListOrObject(at, PhantomData))
+    }
+
+    /// The same from a cursor, which is several times faster. `None` for anything that serde has to look at.
+    fn scan(_cursor: &mut JsonCursor<'de>) -> Option<Self> {
+        None
     }
 
     fn list<A: SeqAccess<'de>>(mut items: A, at: At<'_>) -> Result<Self, A::Error> {
@@ -135,7 +142,8 @@ pub(crate) struct Text<'de>(pub(crate) Cow<'de, [u8]>);
 
 impl Text<'_> {
     pub(crate) fn as_str(&self) -> Cow<'_, str> {
-        String::from_utf8_lossy(&self.0)
+        // The check alone is several times faster.
+        str::from_utf8(&self.0).map_or_else(|_| String::from_utf8_lossy(&self.0), Cow::Borrowed)
     }
 
     pub(crate) fn is_empty(&self) -> bool {
@@ -144,6 +152,11 @@ impl Text<'_> {
 }
 
 impl<'de> Decode<'de> for Text<'de> {
+    #[inline]
+    fn scan(cursor: &mut JsonCursor<'de>) -> Option<Self> {
+        if cursor.took_null() { Some(Self::default()) } else { cursor.string().map(Self) }
+    }
+
     fn decode<D: Deserializer<'de>>(input: D, at: At<'_>) -> Result<Self, D::Error> {
         struct TextVisitor<'f>(At<'f>);
         impl<'de> Visitor<'de> for TextVisitor<'_> {
@@ -202,7 +215,16 @@ impl Scalar<'_> {
     }
 
     /// As a 64-bit unsigned integer; absent and empty are 0.
+    #[inline]
     pub(crate) fn unsigned(&self) -> Result<u64, String> {
+        match self {
+            Self::Absent => Ok(0),
+            Self::Unsigned(value) => Ok(*value),
+            _ => self.as_unsigned(),
+        }
+    }
+
+    fn as_unsigned(&self) -> Result<u64, String> {
         let value = if matches!(self, Self::Text(text) if text.is_empty()) { Some(0) } else { self.integer() };
         let value = value.and_then(|value| value.try_into().ok());
         value.ok_or_else(|| format!("{self} is not an unsigned 64-bit integer"))
@@ -215,6 +237,7 @@ impl Scalar<'_> {
     }
 
     /// As a 32-bit unsigned integer; absent is 0.
+    #[inline]
     pub(crate) fn unsigned_32(&self) -> Result<u32, String> {
         u32::try_from(self.unsigned()?).map_err(|_| format!("{self} does not fit 32 bits"))
     }
@@ -275,6 +298,23 @@ impl fmt::Display for Scalar<'_> {
 }
 
 impl<'de> Decode<'de> for Scalar<'de> {
+    fn scan(cursor: &mut JsonCursor<'de>) -> Option<Self> {
+        match cursor.next() {
+            b'"' => cursor.valid_string().map(Self::Text),
+            b't' | b'f' => cursor.boolean().map(Self::Bool),
+            b'n' => cursor.took_null().then_some(Self::Absent),
+            b'0'..=b'9' if let Some((number, length)) = small_integer(&cursor.text[cursor.at..]) => {
+                cursor.at += length;
+                Some(Self::Unsigned(number.cast_unsigned()))
+            }
+            _ => {
+                let number: serde_json::Number = cursor.number()?;
+                let whole = number.as_u64().map(Self::Unsigned).or(number.as_i64().map(Self::Signed));
+                whole.or(number.as_f64().map(Self::Float))
+            }
+        }
+    }
+
     fn decode<D: Deserializer<'de>>(input: D, _: At<'_>) -> Result<Self, D::Error> {
         struct ScalarVisitor;
         impl<'de> Visitor<'de> for ScalarVisitor {
@@ -323,6 +363,14 @@ pub(crate) struct List<T>(pub(crate) Vec<T>);
 impl<'de, T: Decode<'de>> Decode<'de> for List<T> {
     const EXPECTED: &'static str = "a list";
 
+    fn scan(cursor: &mut JsonCursor<'de>) -> Option<Self> {
+        let mut list = Vec::new();
+        if !cursor.took_null() {
+            cursor.list(|cursor| T::scan(cursor).map(|item| list.push(item)))?;
+        }
+        Some(Self(list))
+    }
+
     fn list<A: SeqAccess<'de>>(mut items: A, at: At<'_>) -> Result<Self, A::Error> {
         let mut list = Vec::new();
         while let Some(item) = items.next_element_seed(Seed::at(at))? {
@@ -334,15 +382,25 @@ impl<'de, T: Decode<'de>> Decode<'de> for List<T> {
 
 /// An object with arbitrary keys, in text order; `null` is an empty object.
 #[derive(Clone, Debug, Default)]
-pub(crate) struct Entries<T>(pub(crate) Vec<(String, T)>);
+pub(crate) struct Entries<'de, T>(pub(crate) Vec<(Cow<'de, str>, T)>);
 
-impl<'de, T: Decode<'de>> Decode<'de> for Entries<T> {
+impl<'de, T: Decode<'de>> Decode<'de> for Entries<'de, T> {
     const EXPECTED: &'static str = "an object";
+
+    fn scan(cursor: &mut JsonCursor<'de>) -> Option<Self> {
+        let mut entries = Vec::new();
+        let mut has_more = !cursor.took_null() && cursor.begins(*b"{}")?;
+        while has_more {
+            entries.push((cursor.name()?, T::scan(cursor)?));
+            has_more = cursor.has_more(b'}')?;
+        }
+        Some(Self(entries))
+    }
 
     fn object<A: MapAccess<'de>>(mut fields: A, at: At<'_>) -> Result<Self, A::Error> {
         let mut entries = Vec::new();
-        while let Some(name) = fields.next_key()? {
-            entries.push((name, fields.next_value_seed(Seed::at(at))?));
+        while let Some(name) = fields.next_key::<String>()? {
+            entries.push((name.into(), fields.next_value_seed(Seed::at(at))?));
         }
         Ok(Self(entries))
     }
@@ -372,8 +430,33 @@ macro_rules! message {
             pub(crate) lifetime: std::marker::PhantomData<&'de ()>,
         }
 
+        impl<'de> $message<'de> {
+            /// Scans it, unless it has an unknown field that may not be passed.
+            #[inline]
+            fn scan_passing(
+                cursor: &mut $crate::syntax::json_cursor::JsonCursor<'de>,
+                may_pass: impl Fn(&str) -> bool,
+            ) -> Option<Self> {
+                let is_unknown = |name: &str| !matches!(name, $($name $(| $alias)*)|*) && may_pass(name);
+                let mut message = Self::default();
+                if !cursor.took_null() {
+                    $crate::syntax::json_cursor::object!(
+                        cursor,
+                        { $($name => message.$field = $crate::syntax::json::Decode::scan(cursor)?),* },
+                        cursor.name().filter(|name| is_unknown(name)).and_then(|_| cursor.skip())
+                    );
+                }
+                Some(message)
+            }
+        }
+
         impl<'de> $crate::syntax::json::Decode<'de> for $message<'de> {
             const EXPECTED: &'static str = "an object";
+
+            #[inline]
+            fn scan(cursor: &mut $crate::syntax::json_cursor::JsonCursor<'de>) -> Option<Self> {
+                Self::scan_passing(cursor, |_| true)
+            }
 
             fn object<A: serde::de::MapAccess<'de>>(
                 mut fields: A,

@@ -42,7 +42,7 @@ pub(super) fn plain_length(text: &[u8]) -> usize {
 
 /// The number that eight digits form.
 #[inline(always)]
-fn eight_digits(text: &[u8; 8]) -> Option<u64> {
+pub(super) fn eight_digits(text: &[u8; 8]) -> Option<u64> {
     let digits = u64::from_le_bytes(*text) ^ repeated(b'0');
     if (digits.wrapping_add(repeated(0x76)) | digits) & repeated(0x80) != 0 {
         return None;
@@ -75,9 +75,14 @@ pub(crate) fn eight_hex_digits(text: &[u8; 8]) -> Option<u32> {
 /// Reads an object: `object!(cursor, { "name" => action, … })` runs the action of each field, which consumes the value.
 /// Returns `None` from the function for any other name, and for a repeated one: of several values, serde keeps the last.
 ///
+/// A last argument may consume another field instead, with its name.
+///
 /// After each field, the next name of the list is expected first, so that objects in this order are read fastest.
 macro_rules! object {
-    ($cursor:ident, { $($name:expr => $action:expr),+ $(,)? }) => {{
+    ($cursor:ident, { $($name:expr => $action:expr),+ $(,)? }) => {
+        $crate::syntax::json_cursor::object!($cursor, { $($name => $action),+ }, None::<()>)
+    };
+    ($cursor:ident, { $($name:expr => $action:expr),+ $(,)? }, $other:expr) => {{
         let (mut seen, mut more) = (0u32, $cursor.begins(*b"{}")?);
         while more {
             let (before, mut field) = (seen, 1u32);
@@ -94,7 +99,8 @@ macro_rules! object {
             )+
             let _ = field;
             if seen == before {
-                return None;
+                $other?;
+                more = $cursor.has_more(b'}')?;
             }
         }
     }};
@@ -279,6 +285,27 @@ impl<'t> JsonCursor<'t> {
     pub(crate) fn boolean(&mut self) -> Option<bool> {
         self.next();
         if self.took_text(b"true") { Some(true) } else { self.took_text(b"false").then_some(false) }
+    }
+
+    #[inline]
+    pub(crate) fn took_null(&mut self) -> bool {
+        self.next() == b'n' && self.took_text(b"null")
+    }
+
+    /// A string that is valid UTF-8.
+    #[inline]
+    pub(crate) fn valid_string(&mut self) -> Option<Cow<'t, str>> {
+        match self.string()? {
+            Cow::Borrowed(bytes) => str::from_utf8(bytes).ok().map(Cow::Borrowed),
+            Cow::Owned(bytes) => String::from_utf8(bytes).ok().map(Cow::Owned),
+        }
+    }
+
+    /// The name of any field. It consumes the colon too.
+    #[inline]
+    pub(crate) fn name(&mut self) -> Option<Cow<'t, str>> {
+        let name = self.valid_string()?;
+        self.expect(b':').map(|()| name)
     }
 
     /// Passes any value, as serde ignores one; returns its text.

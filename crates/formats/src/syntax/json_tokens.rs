@@ -3,10 +3,47 @@
 //! Plain texts, small integers and null are read here. Everything else goes to [`Json`], so both accept the same values.
 //! All methods are inlined and none lends `self` to a call, so that the position can stay in a register.
 
+use super::cell::{Cell, CellSource};
 use super::json_cursor::plain_length;
 use super::values::{Json, small_integer};
 use causet_checkers::history::Value;
-use std::borrow::Cow;
+
+/// The name of a field, in a form that one comparison finds.
+pub(crate) struct FieldName {
+    text: Box<str>,
+    /// The name with its quotes and the colon, and the bits that they take.
+    head: u128,
+    mask: u128,
+}
+
+impl FieldName {
+    pub(crate) fn new(text: &str) -> Self {
+        let written = format!("\"{text}\":");
+        let is_plain = plain_length(&written.as_bytes()[1..]) == text.len();
+        // Nothing matches a long name, or one with escapes.
+        let mask = [u8::MAX; 16].get(..written.len()).filter(|_| is_plain).map_or(0, head_of);
+        Self { text: text.into(), head: head_of(written.as_bytes()), mask }
+    }
+
+    pub(crate) fn text(&self) -> &str {
+        &self.text
+    }
+}
+
+/// The first 16 bytes, filled up with zeros.
+#[inline(always)]
+fn head_of(bytes: &[u8]) -> u128 {
+    if let Some(head) = bytes.first_chunk() {
+        return u128::from_le_bytes(*head);
+    }
+    match bytes.first_chunk().zip(bytes.last_chunk()) {
+        // The two overlap in equal bytes.
+        Some((first, last)) => {
+            u128::from(u64::from_le_bytes(*first)) | u128::from(u64::from_le_bytes(*last)) << (8 * (bytes.len() - 8))
+        }
+        None => bytes.iter().rev().fold(0, |head, byte| head << 8 | u128::from(*byte)),
+    }
+}
 
 /// A position in a line, which is never before white space.
 pub(crate) struct Tokens<'a> {
@@ -52,16 +89,14 @@ impl<'a> Tokens<'a> {
         is_next
     }
 
-    /// Consumes a name in its quotes and the colon after it, if that name is next. `None` if the colon is missing.
+    /// Consumes a name in its quotes and the colon right after it, if they are next and short enough.
     #[inline(always)]
-    pub(crate) fn take_name<const N: usize>(&mut self, quoted: &[u8; N]) -> Option<bool> {
-        if let Some((name, [b':', ..])) = self.rest.split_first_chunk()
-            && name == quoted
-        {
-            self.advance(N + 1);
-            return Some(true);
+    pub(crate) fn take_name(&mut self, name: &FieldName) -> bool {
+        let is_next = head_of(self.rest) & name.mask == name.head;
+        if is_next {
+            self.advance(name.text.len() + 3);
         }
-        if self.take(quoted) { self.take(b":").then_some(true) } else { Some(false) }
+        is_next
     }
 
     /// Consumes a text without escapes, if that is next.
@@ -78,46 +113,41 @@ impl<'a> Tokens<'a> {
         self.line.get(start..start + length)
     }
 
-    /// A text, or the digits of an integer.
-    #[inline(always)]
-    pub(crate) fn word(&mut self) -> Option<Cow<'a, str>> {
-        if let Some(text) = self.plain_text() {
-            return Some(text.into());
-        }
-        // `-0` is the only small integer that is not written as it is printed.
-        if let Some((_, length)) = small_integer(self.rest).filter(|_| self.rest[0] != b'-') {
-            let start = self.position();
-            self.advance(length);
-            return self.line.get(start..start + length).map(Cow::from);
-        }
-        match self.any_value()? {
-            Value::Str(text) => Some(text.to_string().into()),
-            other => Some(other.as_int()?.to_string().into()),
-        }
-    }
-
-    #[inline(always)]
-    pub(crate) fn integer(&mut self) -> Option<i64> {
-        let Some((number, length)) = small_integer(self.rest) else { return self.any_value()?.as_int() };
-        self.advance(length);
-        Some(number)
-    }
-
-    #[inline(always)]
-    pub(crate) fn value(&mut self) -> Option<Value> {
-        if self.take(b"null") {
-            return Some(Value::Nil);
-        }
-        let Some((number, length)) = small_integer(self.rest) else { return self.any_value() };
-        self.advance(length);
-        Some(Value::Int(number))
-    }
-
     #[inline(always)]
     fn any_value(&mut self) -> Option<Value> {
         let (value, length) = leading_value(self.line.get(self.position()..)?, self.nesting)?;
         self.advance(length);
         Some(value)
+    }
+}
+
+impl<'a> CellSource<'a> for &mut Tokens<'a> {
+    #[inline(always)]
+    fn text(&mut self) -> Option<&'a str> {
+        self.plain_text()
+    }
+
+    #[inline(always)]
+    fn integer(&mut self) -> Option<i64> {
+        let (number, length) = small_integer(self.rest)?;
+        self.advance(length);
+        Some(number)
+    }
+
+    #[inline(always)]
+    fn cell(&mut self) -> Option<Cell<'a>> {
+        if let Some((number, length)) = small_integer(self.rest) {
+            let start = self.position();
+            self.advance(length);
+            return Some(Cell::Integer { number, digits: self.line.get(start..start + length)? });
+        }
+        if self.take(b"null") {
+            return Some(Cell::Other(Value::Nil));
+        }
+        match self.plain_text() {
+            Some(text) => Some(Cell::Text(text)),
+            None => self.any_value().map(Cell::Other),
+        }
     }
 }
 

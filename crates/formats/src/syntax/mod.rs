@@ -1,5 +1,6 @@
 //! The syntaxes that formats are written in, and the records, names and times in them.
 
+pub(super) mod cell;
 pub(super) mod edn;
 mod edn_atoms;
 pub(super) mod edn_forms;

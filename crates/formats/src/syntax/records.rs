@@ -5,7 +5,7 @@
 use super::values::{Bad, Json};
 use crate::stream::at::{At, BOM};
 use crate::stream::lines::is_comment;
-use crate::stream::window::Window;
+use crate::stream::window::{BLOCK, Window};
 use crate::text::names::{field, fields};
 use crate::{HEAD, InputLimits, Source};
 use causet_checkers::history::Value;
@@ -14,6 +14,9 @@ use std::io;
 
 /// The number of records from which the names and units of a file are inferred.
 pub(crate) const SAMPLE: usize = 300;
+
+/// The bytes that [`Records::pass_while`] looks at first. It does so again after each record that is left to another reader.
+const FIRST_LOOK: usize = 2048;
 
 /// How objects are written.
 #[derive(Clone, Copy, PartialEq, Eq)]
@@ -69,6 +72,36 @@ impl<'s> Records<'s> {
     /// The text of the record that was just read; empty if it was unreadable.
     pub(crate) fn last_text(&self) -> &[u8] {
         &self.window.bytes[self.window.at - self.last_length..self.window.at]
+    }
+
+    /// Passes the objects that `read` reads itself. It gets the text from a position on, which may be cut off, and returns the length
+    /// of the object.
+    pub(crate) fn pass_while(&mut self, mut read: impl FnMut(At, &str) -> Option<usize>) -> io::Result<()> {
+        let mut size = FIRST_LOOK;
+        loop {
+            self.window.fill(size)?;
+            let rest = self.window.rest();
+            let bytes = &rest[..size.min(rest.len())];
+            let text = str::from_utf8(bytes).or_else(|error| str::from_utf8(&bytes[..error.valid_up_to()]));
+            let (text, mut passed) = (text.unwrap_or_default(), 0);
+
+            loop {
+                let is_gap = |byte: &&u8| matches!(byte, b',' | b' ' | b'\t' | b'\r' | b'\n');
+                let start = passed + text.as_bytes()[passed..].iter().take_while(is_gap).count();
+                let (gap, at) = (&bytes[passed..start], self.at.after(&bytes[passed..start]));
+                let Some(length) = read(at, &text[start..]) else { break };
+
+                self.indentation =
+                    gap.iter().fold(self.indentation, |blanks, byte| if *byte == b'\n' { 0 } else { blanks + 1 });
+                (self.at, passed) = (at.after(&bytes[start..start + length]), start + length);
+            }
+
+            self.window.at += passed;
+            if passed == 0 {
+                return Ok(());
+            }
+            size = if 2 * passed > size { (2 * size).min(BLOCK) } else { FIRST_LOOK };
+        }
     }
 
     /// The next record; `None` at the end.

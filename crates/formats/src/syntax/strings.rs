@@ -19,13 +19,26 @@ impl Default for Strings {
 }
 
 impl Strings {
+    #[inline]
+    fn slot(&self, text: &[u8]) -> usize {
+        let mix = |hash: u32, byte: &u8| (hash ^ u32::from(*byte)).wrapping_mul(0x0100_0193);
+        let hash = text.iter().take(32).fold(0x811c_9dc5, mix);
+        (hash >> 16 ^ hash) as usize & (self.slots.len() - 1)
+    }
+
+    /// The string with these bytes, if it is in the cache.
+    #[inline]
+    pub(crate) fn known(&self, text: &[u8]) -> Option<Arc<str>> {
+        self.slots[self.slot(text)].as_ref().filter(|known| known.as_bytes() == text).cloned()
+    }
+
+    #[inline]
     pub(crate) fn get(&mut self, text: &str) -> Arc<str> {
-        let mix = |hash: u32, byte: u8| (hash ^ u32::from(byte)).wrapping_mul(0x0100_0193);
-        let hash = text.bytes().take(32).fold(0x811c_9dc5, mix);
-        let at = (hash >> 16 ^ hash) as usize & (self.slots.len() - 1);
-        if let Some(known) = self.slots[at].as_ref().filter(|known| ***known == *text) {
-            return known.clone();
-        }
+        self.known(text.as_bytes()).unwrap_or_else(|| self.insert(text))
+    }
+
+    fn insert(&mut self, text: &str) -> Arc<str> {
+        let at = self.slot(text.as_bytes());
         let new = self.slots[at].insert(text.into()).clone();
         self.misses += 1;
         if self.misses > 2 * self.slots.len() && self.slots.len() < MOST {

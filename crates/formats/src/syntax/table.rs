@@ -1,11 +1,13 @@
 //! Tables as text, as programs and spreadsheets write them: any usual separator, a title above the header, empty rows, and
 //! numbers with a decimal comma or thousands separators. Each row becomes a record, like an object in JSON.
 
+use super::cell::Cell;
 use super::literal;
 use super::records::{Found, SAMPLE};
 use super::table_text::{SPACES, TableText, with_spaces_separated};
+use super::values::small_integer;
 use crate::options::history::{ColumnSeparator, HistoryMapping};
-use crate::stream::at::{At, BOM};
+use crate::stream::at::At;
 use crate::stream::encoding::WRONG_ENCODING;
 use crate::stream::lines::is_comment;
 use crate::text::dates::{DateStyle, LocalDate, serial_date};
@@ -14,6 +16,7 @@ use crate::{HEAD, Source};
 use causet_checkers::history::Value;
 use csv::{ByteRecord, ReaderBuilder, Trim};
 use regex::Regex;
+use std::borrow::Cow;
 use std::collections::BTreeSet;
 use std::io::{self, Read};
 use std::sync::LazyLock;
@@ -69,23 +72,40 @@ pub(crate) struct Header {
     given_names: Option<Vec<Value>>,
 }
 
+/// Trimming copies each row, so [`TableRows`] does that itself.
+fn untrimmed(separator: u8) -> ReaderBuilder {
+    let mut builder = ReaderBuilder::new();
+    builder.delimiter(separator).has_headers(false).flexible(true);
+    builder
+}
+
 fn reader<R: Read>(text: R, separator: u8) -> csv::Reader<R> {
-    ReaderBuilder::new().delimiter(separator).has_headers(false).flexible(true).trim(Trim::All).from_reader(text)
+    untrimmed(separator).trim(Trim::All).from_reader(text)
 }
 
 /// The text of a cell; `None` if it is not UTF-8.
 fn text(cell: &[u8]) -> Option<&str> {
-    let text = str::from_utf8(cell).ok()?;
+    str::from_utf8(cell).ok().map(unquoted)
+}
+
+fn unquoted(text: &str) -> &str {
     // After a separator and a space, the quotes are part of the cell.
     let inner = text.strip_prefix('"').and_then(|rest| rest.strip_suffix('"')).filter(|inner| !inner.contains('"'));
-    Some(inner.unwrap_or(text).trim_matches('\u{a0}'))
+    let mut text = inner.unwrap_or(text);
+    while let Some(rest) = text.strip_prefix("\u{a0}").or_else(|| text.strip_suffix("\u{a0}")) {
+        text = rest;
+    }
+    text
 }
 
 /// The cells of a row; `None` if one is not UTF-8. Where files were concatenated, a row may begin with a byte order mark.
-fn cells(row: &ByteRecord) -> Option<Vec<Value>> {
-    let mut cells = row.iter();
-    let first = cells.next().map(|cell| cell.strip_prefix(BOM).unwrap_or(cell));
-    first.into_iter().chain(cells).map(|cell| text(cell).map(Value::str)).collect()
+fn cells(row: &ByteRecord) -> Option<Vec<&str>> {
+    let (whole, mut cells) = (str::from_utf8(row.as_slice()).ok()?, Vec::with_capacity(row.len()));
+    for column in 0..row.len() {
+        let cell = whole.get(row.range(column)?)?.trim_ascii();
+        cells.push(unquoted(if column == 0 { cell.strip_prefix('\u{feff}').unwrap_or(cell) } else { cell }));
+    }
+    Some(cells)
 }
 
 impl Header {
@@ -154,9 +174,14 @@ impl Header {
     }
 
     /// A cell as the value that it spells.
-    pub(crate) fn typed(&self, cell: &str) -> Result<Value, String> {
+    #[inline]
+    pub(crate) fn typed<'c>(&self, cell: &'c str) -> Result<Cell<'c>, String> {
+        integer(cell).map_or_else(|| self.other_than_integer(cell), Ok)
+    }
+
+    fn other_than_integer<'c>(&self, cell: &'c str) -> Result<Cell<'c>, String> {
         static ROUNDED: LazyLock<Regex> = LazyLock::new(|| pattern(r"^\d(?:[.,]\d{1,10})?E\+(?:1[1-9]|[2-9]\d)$"));
-        if ROUNDED.is_match(cell) {
+        if cell.contains('E') && ROUNDED.is_match(cell) {
             return Err(format!(
                 "{cell} was rounded by a spreadsheet; format the column as text, or use the original file"
             ));
@@ -165,19 +190,25 @@ impl Header {
             return Err(format!("{cell} is an error of a spreadsheet, not a value"));
         }
         let found = literal::scalar(&self.number(cell)?).or_else(|| literal::collection(cell));
-        Ok(found.unwrap_or_else(|| Value::str(cell)))
+        Ok(found.map_or(Cell::Text(cell), Cell::Other))
     }
 
     /// A cell with a point in time. A local or serial date becomes ISO 8601. An ambiguous one stays as it is, because it is only an
     /// error if the reader needs its column.
-    pub(crate) fn time(&self, cell: &str) -> Result<Value, String> {
-        if let Some(date) = local_date(cell).and_then(|date| date.resolved(self.dates)) {
-            return Ok(Value::str(&date.to_string()));
+    pub(crate) fn time<'c>(&self, cell: &'c str) -> Result<Cell<'c>, String> {
+        if let Some(integer) = integer(cell).filter(|_| self.dates != Some(DateStyle::Serial)) {
+            return Ok(integer);
+        }
+        if is_iso(cell) {
+            return Ok(Cell::Text(cell));
+        }
+        if let Some(date) = LocalDate::parse(cell).and_then(|date| date.resolved(self.dates)) {
+            return Ok(Cell::Other(Value::str(&date.to_string())));
         }
 
-        let value = self.typed(cell)?;
-        let days = magnitude(&value).filter(|_| self.dates == Some(DateStyle::Serial));
-        Ok(days.and_then(serial_date).map_or(value, |time| Value::str(&time.to_string())))
+        let typed = self.typed(cell)?;
+        let days = (self.dates == Some(DateStyle::Serial)).then(|| magnitude(&typed.clone().into_value())).flatten();
+        Ok(days.and_then(serial_date).map_or(typed, |time| Cell::Other(Value::str(&time.to_string()))))
     }
 
     /// The same table with this style of dates, if one is given.
@@ -191,7 +222,14 @@ impl Header {
     }
 
     /// A cell with ASCII digits, a decimal point, and no thousands separators.
-    fn number(&self, cell: &str) -> Result<String, String> {
+    fn number<'c>(&self, cell: &'c str) -> Result<Cow<'c, str>, String> {
+        let has_own_point = self.decimal_mark == Some('.') && cell.bytes().filter(|byte| *byte == b'.').count() == 1;
+        let is_plain =
+            |byte: u8| byte.is_ascii() && !matches!(byte, b',' | b' ' | b'\'') && (byte != b'.' || has_own_point);
+        if cell.bytes().all(is_plain) {
+            return Ok(cell.into());
+        }
+
         static GROUPED: LazyLock<Regex> = LazyLock::new(|| {
             pattern(
                 r"^-?[1-9][0-9]{0,2}(?:(?:\.[0-9]{3})+|(?:,[0-9]{3})+|(?:[ '\u{a0}\u{202f}][0-9]{3})+)(?:[.,][0-9]+)?$",
@@ -216,6 +254,12 @@ impl Header {
         let digits = text.chars().filter(|char| !is_grouped || char.is_ascii_digit() || *char == mark || *char == '-');
         Ok(digits.map(|char| if char == mark { '.' } else { char }).collect())
     }
+}
+
+#[inline]
+fn integer(cell: &str) -> Option<Cell<'_>> {
+    let (number, length) = small_integer(cell.as_bytes())?;
+    (length == cell.len()).then_some(Cell::Integer { number, digits: cell })
 }
 
 fn begins_with_json(text: &[u8]) -> bool {
@@ -341,10 +385,13 @@ fn decimal_mark(text: &[u8], separator: u8) -> Option<char> {
 }
 
 /// Most tables have ISO 8601, which needs no translation and is much faster to parse.
+fn is_iso(cell: &str) -> bool {
+    matches!(cell.as_bytes(), [b'0'..=b'9', _, _, _, b'-', _, _, b'-', _, _, _, _, _, b':', ..])
+        && !cell.ends_with(['M', 'm'])
+}
+
 fn local_date(cell: &str) -> Option<LocalDate> {
-    let is_iso = matches!(cell.as_bytes(), [_, _, _, _, b'-', _, _, b'-', _, _, _, _, _, b':', ..])
-        && !cell.ends_with(['M', 'm']);
-    if is_iso { None } else { LocalDate::parse(cell) }
+    if is_iso(cell) { None } else { LocalDate::parse(cell) }
 }
 
 /// The order of day and month in the dates that have only one reading, if they agree.
@@ -386,12 +433,12 @@ impl<R: Read> TableRows<R> {
     /// Reads a text that begins with the header, at this position.
     pub(crate) fn new(text: R, header: &Header, start: At) -> io::Result<Self> {
         let text = TableText::new(text, header.separator == SPACES, start);
-        let (mut reader, mut row) = (reader(text, header.separator), ByteRecord::new());
+        let (mut reader, mut row) = (untrimmed(header.separator).from_reader(text), ByteRecord::new());
         let names = match &header.given_names {
             Some(names) => names.clone(),
             None => {
                 reader.read_byte_record(&mut row)?;
-                row.iter().map(|name| Value::str(self::text(name).unwrap_or_default())).collect()
+                row.iter().map(|name| Value::str(self::text(name.trim_ascii()).unwrap_or_default())).collect()
             }
         };
         let invalid_header = cells(&row).is_none().then_some(start);
@@ -414,41 +461,58 @@ impl<R: Read> TableRows<R> {
         cell.split(|byte| matches!(byte, b'\n' | b'\r')).skip(1).any(|line| cells(line) >= self.names.len().max(2))
     }
 
+    /// The names of the columns.
+    pub(crate) fn names(&self) -> &[Value] {
+        &self.names
+    }
+
     /// The next row; `None` at the end.
     pub(crate) fn next(&mut self) -> io::Result<Option<Found>> {
+        self.next_with(|at, names, cells| {
+            let pair = |(name, cell): (&Value, &&str)| (name.clone(), Value::str(cell));
+            let is_filled = |(name, cell): &(&Value, &&str)| name.as_str() != Some("") && !cell.is_empty();
+            (at, cells.map(|cells| Value::Map(names.iter().zip(cells).filter(is_filled).map(pair).collect())))
+        })
+    }
+
+    /// Passes the position of the next row, the names of the columns and all its cells to `take`; `None` at the end.
+    pub(crate) fn next_with<T>(
+        &mut self,
+        take: impl FnOnce(At, &[Value], Result<&[&str], String>) -> T,
+    ) -> io::Result<Option<T>> {
         if let Some(at) = self.invalid_header.take() {
-            return Ok(Some((at, Err(WRONG_ENCODING.to_owned()))));
+            return Ok(Some(take(at, &self.names, Err(WRONG_ENCODING.to_owned()))));
         }
 
         let named = self.names.iter().rposition(|name| name.as_str() != Some("")).map_or(0, |last| last + 1);
         while self.reader.read_byte_record(&mut self.row)? {
             let at = self.reader.get_mut().row_start(self.row.position().map_or(0, csv::Position::byte));
-            let filled = self.row.iter().rposition(|cell| !cell.is_empty()).map_or(0, |last| last + 1);
+            let trimmed = || self.row.iter().map(<[u8]>::trim_ascii);
+            let filled = trimmed().rposition(|cell| !cell.is_empty()).map_or(0, |last| last + 1);
             let cells = cells(&self.row);
+
             // Markdown has a rule below the header, and files that were concatenated repeat the header.
-            let is_rule = self.row.iter().all(|cell| cell.iter().all(|byte| b"-:+".contains(byte)));
-            if is_rule && self.row.as_slice().len() > named
-                || filled == 0
-                || cells.as_ref() == Some(&self.names)
-                || is_comment(&self.row[0]) && self.row.len() < named
-            {
+            let is_rule = trimmed().flatten().all(|byte| b"-:+".contains(byte)) && trimmed().flatten().count() > named;
+            let is_header = |cells: &Vec<&str>| cells.iter().copied().eq(self.names.iter().filter_map(Value::as_str));
+            let is_remark = self.row.len() < named && trimmed().next().is_some_and(is_comment);
+            if is_rule || filled == 0 || cells.as_ref().is_some_and(is_header) || is_remark {
                 continue;
             }
-            let Some(cells) = cells else { return Ok(Some((at, Err(WRONG_ENCODING.to_owned())))) };
+
             // Only a row without a line break makes the reader reach the end, and it may have been cut off.
             let may_be_short = self.is_ragged && self.row.len() >= MIN_CELLS && !self.reader.get_ref().has_ended();
-            if self.row.len() < named && !may_be_short || filled > self.names.len() {
-                return Ok(Some((
-                    at,
-                    Err(format!("expected {named} cells as in the header, found {}", self.row.len())),
-                )));
-            }
-            if self.row.iter().any(|cell| self.has_rows(cell)) {
-                return Ok(Some((at, Err("a cell contains further rows; is a closing quote missing?".to_owned()))));
-            }
-            let pairs = self.names.iter().cloned().zip(cells);
-            let pairs = pairs.filter(|(name, cell)| name.as_str() != Some("") && cell.as_str() != Some(""));
-            return Ok(Some((at, Ok(Value::Map(pairs.collect())))));
+            let has_lines = memchr::memchr2(b'\n', b'\r', self.row.as_slice()).is_some();
+            let cells = match &cells {
+                None => Err(WRONG_ENCODING.to_owned()),
+                _ if self.row.len() < named && !may_be_short || filled > self.names.len() => {
+                    Err(format!("expected {named} cells as in the header, found {}", self.row.len()))
+                }
+                _ if has_lines && trimmed().any(|cell| self.has_rows(cell)) => {
+                    Err("a cell contains further rows; is a closing quote missing?".to_owned())
+                }
+                Some(cells) => Ok(&cells[..]),
+            };
+            return Ok(Some(take(at, &self.names, cells)));
         }
         Ok(None)
     }
@@ -464,7 +528,7 @@ mod tests {
         let mut rows = TableRows::new(text.as_bytes(), &header, At::START).unwrap();
         let cells = std::iter::from_fn(|| rows.next().unwrap()).map(|(_, row)| {
             let cell = crate::text::names::field(&row?, "a").unwrap().as_str().unwrap().to_owned();
-            header.typed(&cell).map(|value| value.to_string())
+            header.typed(&cell).map(|cell| cell.into_value().to_string())
         });
         cells.map(|cell| cell.unwrap_or_else(|_| "error".to_owned())).collect::<Vec<_>>().join(" ")
     }

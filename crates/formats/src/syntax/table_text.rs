@@ -58,8 +58,10 @@ impl<R: Read> TableText<R> {
             }
             self.reached.byte += (end - from) as u64;
 
-            if let Some(line_break) = bytes.get(end..=end) {
-                (self.reached, self.is_within_line) = (self.reached.after(line_break), false);
+            if let Some(line_break) = bytes.get(end) {
+                self.reached =
+                    At { line: self.reached.line + u64::from(*line_break == b'\n'), byte: self.reached.byte + 1 };
+                self.is_within_line = false;
             }
             from = end + 1;
         }

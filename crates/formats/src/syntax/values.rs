@@ -4,6 +4,7 @@
 //! checker. This parser for histories follows RFC 8259, does not recurse, borrows text where possible, and reports
 //! error positions. Writing is the inverse, except for values that JSON can't represent (see [`write_json`]).
 
+use super::json_cursor::eight_digits;
 use super::json_cursor::plain_length;
 use crate::options::{MAX_DEPTH, too_deep};
 use crate::stream::encoding::WRONG_ENCODING;
@@ -63,6 +64,10 @@ pub(crate) fn number(text: &str) -> Option<Value> {
 pub(super) fn small_integer(text: &[u8]) -> Option<(i64, usize)> {
     let sign = usize::from(text.first() == Some(&b'-'));
     let (mut magnitude, mut end) = (0_u64, sign);
+    while let Some(eight) = text[end..].first_chunk().and_then(eight_digits) {
+        magnitude = magnitude.wrapping_mul(100_000_000).wrapping_add(eight);
+        end += 8;
+    }
     while let Some(digit) = text.get(end).map(|byte| byte.wrapping_sub(b'0')).filter(|digit| *digit < 10) {
         magnitude = magnitude.wrapping_mul(10).wrapping_add(u64::from(digit));
         end += 1;

@@ -2,9 +2,9 @@
 
 use super::names::{fields, plain_name};
 use causet_checkers::history::Value;
-use jiff::Timestamp;
-use jiff::civil::{DateTime, Time};
-use jiff::tz::TimeZone;
+use jiff::civil::Time;
+use jiff::fmt::temporal::Pieces;
+use jiff::tz::Offset;
 use serde::{Deserialize, Serialize};
 
 /// The unit of times that are numbers.
@@ -70,7 +70,10 @@ impl TimeUnit {
         };
         let (whole, fraction) = text.split_once('.').unwrap_or((&text, ""));
         let is_number = !text.is_empty() && fraction.bytes().all(|byte| byte.is_ascii_digit());
-        is_number.then(|| format!("{whole}{:0<digits$.digits$}", fraction).parse().ok())?
+        let mut nanos = String::with_capacity(whole.len() + digits);
+        nanos.push_str(whole);
+        nanos.extend(fraction.chars().chain(std::iter::repeat('0')).take(digits));
+        nanos.parse().ok().filter(|_| is_number)
     }
 }
 
@@ -94,12 +97,21 @@ pub(crate) fn instant(text: &str) -> Option<i64> {
     // Other orders of day and month are ambiguous, and a date alone does not order anything.
     let (date, time) =
         text.split_at_checked(10).filter(|(date, time)| !time.is_empty() && !date.as_bytes()[4].is_ascii_digit())?;
+    let is_iso = matches!(time.as_bytes(), [b'T' | b't' | b' ', b'0'..=b'9', rest @ ..] if !rest.contains(&b' '));
+    if is_iso && !date.contains('/') {
+        return iso_instant(text);
+    }
+
     let mut words = time.split(' ').filter(|word| !word.is_empty() && !word.starts_with("m="));
     let (clock, zone) =
         (words.next()?.trim_start_matches(['T', 't']), words.next().map(|zone| zone.replace("UTC", "Z")));
-    let text = format!("{}T{clock}{}", date.replace('/', "-"), zone.unwrap_or_default());
-    let local = || text.parse::<DateTime>().ok()?.to_zoned_datetime(TimeZone::UTC).ok().map(|zoned| zoned.timestamp());
-    text.parse::<Timestamp>().ok().or_else(local)?.as_nanosecond().try_into().ok()
+    iso_instant(&format!("{}T{clock}{}", date.replace('/', "-"), zone.unwrap_or_default()))
+}
+
+fn iso_instant(text: &str) -> Option<i64> {
+    let pieces = Pieces::parse(text).ok()?;
+    let offset = pieces.to_numeric_offset().unwrap_or(Offset::UTC);
+    offset.to_timestamp(pieces.date().to_datetime(pieces.time()?)).ok()?.as_nanosecond().try_into().ok()
 }
 
 /// A time that needs no unit: an [`instant`], a [time of day](time_of_day), or [seconds and nanoseconds](in_parts).

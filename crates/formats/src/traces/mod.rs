@@ -11,6 +11,7 @@ mod scalars;
 mod shared_spans;
 pub(super) mod shiviz;
 mod streamed;
+mod streamed_input;
 pub(super) mod zipkin;
 
 pub use scalars::recorded_trace_id;

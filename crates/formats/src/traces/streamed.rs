@@ -4,12 +4,12 @@
 //! syntax error are kept.
 
 use super::otlp::json_decode::{Sink, damage};
+use super::streamed_input::{Input, InputBytes};
 use crate::syntax::json_stream::starts_document;
 use crate::{Reading, Source};
 use serde::de::{DeserializeSeed, Deserializer, IgnoredAny, MapAccess, SeqAccess, Visitor};
-use std::cell::Cell;
 use std::fmt;
-use std::io::{self, BufReader, Read};
+use std::io::{self, Read};
 use std::marker::PhantomData;
 
 /// A list whose elements are decoded one by one into the sink.
@@ -71,29 +71,6 @@ impl<'de, L: Level> Visitor<'de> for Each<'_, '_, L> {
     }
 }
 
-/// A reader that counts the bytes consumed by a parser.
-struct Counting<'l, R> {
-    inner: R,
-    offset: u64,
-    line: &'l Cell<u64>,
-}
-
-impl<R: Read> Read for Counting<'_, R> {
-    fn read(&mut self, buf: &mut [u8]) -> io::Result<usize> {
-        let n = self.inner.read(buf)?;
-        self.offset += n as u64;
-        self.line.set(self.line.get() + memchr::memchr_iter(b'\n', &buf[..n]).count() as u64);
-        Ok(n)
-    }
-}
-
-impl<R: Read> Counting<'_, R> {
-    fn byte(&mut self) -> io::Result<Option<u8>> {
-        let mut byte = [0];
-        Ok((self.read(&mut byte)? == 1).then_some(byte[0]))
-    }
-}
-
 /// Streams documents in any layout, starting at line `line`; `lists` has the names used in positions. After damage,
 /// resumes at the next line that begins a document or an element of one.
 pub(crate) fn stream<L: Level>(
@@ -102,8 +79,8 @@ pub(crate) fn stream<L: Level>(
     lists: &'static [&'static str],
     into: &mut Reading,
 ) -> io::Result<()> {
-    let (offset, line) = (source.offset(), Cell::new(line));
-    let mut input = Counting { inner: BufReader::with_capacity(1 << 18, source), offset, line: &line };
+    let shared = Input::new(source.offset(), line);
+    let mut input = shared.bytes(source);
     let mut first = input.byte()?;
     let mut damaged = false;
     loop {
@@ -113,10 +90,10 @@ pub(crate) fn stream<L: Level>(
             first = input.byte()?;
         }
         let Some(byte) = first else { return Ok(()) };
-        let mut sink = Sink::of_file(into, input.offset - 1, line.get());
+        let mut sink = Sink::of_file(into, shared.offset() - 1, shared.line());
         sink.place.lists = lists;
         sink.omits_zero_ids = false;
-        sink.line = Some(&line);
+        sink.input = Some(&shared);
         let mut document = serde_json::Deserializer::from_reader(io::Cursor::new([byte]).chain(&mut input));
         document.disable_recursion_limit();
         let result = L::decode(&mut sink, &mut document);
@@ -125,7 +102,7 @@ pub(crate) fn stream<L: Level>(
             Ok(()) => input.byte()?,
             Err(error) if error.is_io() => return Err(error.into()),
             Err(error) => {
-                into.skipped.push(format!("line {}, byte {}", line.get(), input.offset), damage(&error));
+                into.skipped.push(format!("line {}, byte {}", shared.line(), shared.offset()), damage(&error));
                 damaged = true;
                 next_document_start(&mut input)?
             }
@@ -134,7 +111,7 @@ pub(crate) fn stream<L: Level>(
 }
 
 /// Skips to the next line that begins a document, and returns its first byte.
-fn next_document_start(input: &mut Counting<'_, impl Read>) -> io::Result<Option<u8>> {
+fn next_document_start(input: &mut InputBytes<'_, impl Read>) -> io::Result<Option<u8>> {
     let mut at_line_start = false;
     while let Some(byte) = input.byte()? {
         if at_line_start && starts_document(byte) {

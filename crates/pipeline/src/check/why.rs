@@ -9,7 +9,7 @@ use causet_formats::input::again::Rereading;
 use causet_formats::input::jepsen_run::JepsenRun;
 use causet_formats::input::{self, InputPlace};
 use causet_formats::journal::{self, JournalEvent};
-use causet_formats::sidenotes::Sidenotes;
+use causet_formats::sidenotes::{Sidenotes, WantedNotes};
 use causet_formats::{self as formats, Source, json_value};
 use causet_harness::runner::RunManifest;
 use causet_lab as lab;
@@ -92,7 +92,7 @@ impl Surroundings<'_> {
         let is_wanted = self.is_always || is_of_run || !matches!(records, RunRecords::Nothing);
         if is_wanted {
             context.begin("explaining");
-            let mut notes = self.sidenotes(context, &mut problems);
+            let mut notes = self.sidenotes(context, WantedNotes::All, &mut problems);
             if let Some(faults) = injected {
                 (notes.faults, notes.has_all_faults) = (faults, true);
             }
@@ -167,12 +167,12 @@ impl Surroundings<'_> {
         Some(data.spans).filter(|spans| !spans.is_empty())
     }
 
-    pub(crate) fn sidenotes(&self, context: &Context, problems: &mut Vec<String>) -> Sidenotes {
+    pub(crate) fn sidenotes(&self, context: &Context, wanted: WantedNotes, problems: &mut Vec<String>) -> Sidenotes {
         let has_notes = |(_, format): &(&Path, &str)| matches!(*format, "jepsen-edn" | "jepsen-json" | "jsonl");
         let Some((path, format)) = self.file.filter(has_notes) else { return Sidenotes::default() };
         let mut notes = Sidenotes::default();
         let mut read = |_: &Path, source: &mut Source| {
-            notes = Sidenotes::read(source, format == "jepsen-edn").map_err(|error| error.to_string())?;
+            notes = Sidenotes::read(source, format == "jepsen-edn", wanted).map_err(|error| error.to_string())?;
             Ok(())
         };
         problems.extend(rereading(context).each(&[path.to_owned()], &mut read).err());

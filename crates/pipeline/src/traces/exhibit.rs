@@ -10,6 +10,7 @@ use causet_checkers::history::{History, OPEN, Status, Value};
 use causet_checkers::isolation::transaction_words;
 use causet_checkers::order::Sort;
 use causet_checkers::{Prepared, Query, prepare};
+use causet_formats::sidenotes::WantedNotes;
 use causet_lab::{Experiment, files};
 use causet_report::outcome::{
     Answer, CheckResult, FaultWindow, OperationStatus, Report, ShownHistory, ShownKey, ShownMoment, ShownOperation,
@@ -17,7 +18,8 @@ use causet_report::outcome::{
 };
 use causet_systems::sim::Run;
 use causet_traces::conditions::ExceptionField;
-use causet_traces::store::{ReadPosition, SpanStore};
+use causet_traces::store::{PositionUnit, ReadPosition, SpanStore};
+use foldhash::HashMap;
 use std::collections::{BTreeMap, BTreeSet};
 
 /// Maximum number of operations of all histories with a violation, and of all others.
@@ -93,7 +95,7 @@ impl Context {
         windows: &[FaultWindow],
         times: impl Fn(&ShownHistory, &ShownOperation) -> Option<(i64, Option<i64>)>,
     ) {
-        let Some(mut exhibits) = self.exhibits() else { return };
+        let Some(mut exhibits) = self.exhibits().filter(|_| !windows.is_empty()) else { return };
         for history in exhibits.histories.iter_mut().filter(|history| history.input == input) {
             let times: BTreeMap<u32, _> = history.operations.iter().map(|op| (op.index, times(history, op))).collect();
             history.note_faults(windows, |operation| times[&operation.index]);
@@ -117,7 +119,7 @@ impl Context {
             && (is_cheap || is_violated)
         {
             // An explanation warns of what is unreadable.
-            let notes = surroundings.sidenotes(self, &mut Vec::new());
+            let notes = surroundings.sidenotes(self, WantedNotes::Faults, &mut Vec::new());
             self.exhibit_faults(&results[0].input, &notes.faults, |_, operation| operation.times());
         }
     }
@@ -173,7 +175,7 @@ impl Context {
         if let Some((prepared, result)) = prepared.zip(results.iter().find(|one| one.property == LINEARIZABLE)) {
             let witness = witness.or_else(|| self.witness(prepared, result));
             let groups = prepared.groups();
-            let mut orders: BTreeMap<&Value, Vec<u32>> = BTreeMap::new();
+            let mut orders: HashMap<&Value, Vec<u32>> = HashMap::default();
             for index in witness.into_iter().flatten() {
                 let group = groups.as_ref().and_then(|groups| groups.get(&index).copied());
                 orders.entry(group.unwrap_or(&history.operation(index).key)).or_default().push(index);
@@ -197,7 +199,7 @@ impl Context {
         &self,
         shown: &mut ShownHistory,
         keys: &[&Value],
-        mut orders: BTreeMap<&Value, Vec<u32>>,
+        mut orders: HashMap<&Value, Vec<u32>>,
         prepared: &Prepared<'_>,
         result: &CheckResult,
     ) {
@@ -206,7 +208,8 @@ impl Context {
         if prepared.keys().eq([&Value::Nil]) && keys != [&Value::Nil] || result.answer == Answer::Unknown {
             return;
         }
-        let places: BTreeMap<u32, usize> = shown.operations.iter().map(|op| op.index).zip(0..).collect();
+        let mut places = vec![None; shown.total as usize];
+        (0_u32..).zip(&shown.operations).for_each(|(place, op)| places[op.index as usize] = Some(place));
         let mut keys: Vec<(usize, &Value)> = keys.iter().copied().enumerate().collect();
         keys.order_by_number(|(_, key)| !violated.contains(key));
         let mut left = STEPS;
@@ -222,8 +225,8 @@ impl Context {
             if let Some(replay) = replay.filter(|replay| replay.stuck.is_some() == violated.contains(key)) {
                 (shown.keys[at].initial, shown.keys[at].stuck) = (Some(cut(replay.initial)), replay.stuck);
                 for ((index, state), step) in replay.steps.into_iter().zip(0..) {
-                    if let Some(place) = places.get(&index) {
-                        shown.operations[*place].step = Some((step, cut(state)));
+                    if let Some(place) = places[index as usize] {
+                        shown.operations[place as usize].step = Some((step, cut(state)));
                     }
                 }
             }
@@ -260,17 +263,19 @@ fn copy<'h>(
     let key_of = |at: usize| {
         groups.and_then(|groups| groups.get(&(at as u32)).copied()).unwrap_or(&history.operation(at as u32).key)
     };
-    let keys: BTreeSet<&Value> = order.iter().map(|at| key_of(*at)).collect();
-    let keys: Vec<&Value> = keys.into_iter().collect();
+    let mut numbers: HashMap<&Value, u32> = HashMap::default();
+    order.iter().for_each(|at| _ = numbers.insert(key_of(*at), 0));
+    let keys = Vec::from_iter(BTreeSet::from_iter(numbers.keys().copied()));
+    numbers.extend(keys.iter().copied().zip(0..));
+
     let operation = |at: usize| {
         let (op, times) = (history.operation(at as u32), history.stated_time_ns(at));
         let position = history.position(at);
         let place = position.filter(|_| spans.is_none()).and_then(|bits| ReadPosition::from_bits(bits).get());
-        let place = place.map(|(unit, number)| causet_traces::causal::place("", unit, number).position);
         ShownOperation {
             index: at as u32,
             process: op.process,
-            key: keys.partition_point(|key| *key < key_of(at)) as u32,
+            key: numbers[key_of(at)],
             label: cut(transaction_words(&op.input, op.status, &op.output)
                 .filter(|_| !history.joins_keys())
                 .unwrap_or_else(|| words(history, at as u32))),
@@ -284,7 +289,7 @@ fn copy<'h>(
                 position: op.ret,
                 time_ns: times.map(|(_, ret)| ret).filter(|ret| *ret != OPEN),
             }),
-            line: if let Some(causet_report::outcome::Position::Line(line)) = place { Some(line) } else { None },
+            line: place.filter(|(unit, _)| *unit == PositionUnit::Line).map(|(_, line)| line),
             span: spans.zip(position).map(|(spans, at)| spans.span(at as usize).id()),
             step: None,
             is_marked: marked.contains(&at),

@@ -226,13 +226,38 @@ fn differences(numbers: impl Iterator<Item = i64>) -> Vec<i64> {
     numbers.scan(0, |before, number| Some(number.saturating_sub(std::mem::replace(before, number)))).collect()
 }
 
+/// The moments of some operations in order, each position once.
+struct Ranking {
+    moments: Vec<ShownMoment>,
+    /// By operation: the places of its call and of its return, or -1.
+    ranks: Vec<[i64; 2]>,
+}
+
+impl Ranking {
+    fn of(operations: &[&ShownOperation]) -> Self {
+        // Twice the place of an operation stands for its call, and the next number for its return.
+        let moment = |end: usize| [Some(operations[end / 2].call), operations[end / 2].ret][end % 2];
+        let mut ends = Vec::from_iter((0..2 * operations.len()).filter(|end| moment(*end).is_some()));
+        ends.order_by_number(|end| moment(*end).unwrap_or_default().position);
+
+        let (mut moments, mut ranks) = (Vec::<ShownMoment>::new(), vec![[-1; 2]; operations.len()]);
+        for end in ends {
+            let moment = moment(end).unwrap_or_default();
+            match moments.last_mut().filter(|last| last.position == moment.position) {
+                Some(last) => *last = moment.min(*last),
+                None => moments.push(moment),
+            }
+            ranks[end / 2][end % 2] = moments.len() as i64 - 1;
+        }
+        Self { moments, ranks }
+    }
+}
+
 fn columns<'a>(history: &'a ShownHistory, cards: &[Card<'_>], most: usize) -> Columns<'a> {
     let marked: Vec<bool> = history.operations.iter().map(|operation| operation.is_marked).collect();
     let kept = history.operations.iter().zip(nearest_to_marks(&marked, most));
     let shown: Vec<&ShownOperation> = kept.filter_map(|(operation, is_kept)| is_kept.then_some(operation)).collect();
-    let mut moments: Vec<ShownMoment> = shown.iter().flat_map(|op| [Some(op.call), op.ret]).flatten().collect();
-    moments.sort_unstable();
-    moments.dedup_by_key(|moment| moment.position);
+    let Ranking { moments, ranks } = Ranking::of(&shown);
     let rank = |position: i64| moments.partition_point(|moment| moment.position < position) as i64;
     let times: Vec<i64> = moments.iter().map(|moment| moment.time_ns).collect::<Option<_>>().unwrap_or_default();
     let origin = times.first().copied().unwrap_or(0);
@@ -260,9 +285,9 @@ fn columns<'a>(history: &'a ShownHistory, cards: &[Card<'_>], most: usize) -> Co
         }),
         times: differences(times.iter().map(|time| time.saturating_sub(origin))),
         index: differences(each(|op| Some(op.index.into()))),
-        call: differences(shown.iter().map(|op| rank(op.call.position))),
+        call: differences(ranks.iter().map(|[call, _]| *call)),
         line: differences(each(|op| op.line?.try_into().ok())),
-        length: shown.iter().map(|op| op.ret.map_or(-1, |ret| rank(ret.position) - rank(op.call.position))).collect(),
+        length: ranks.iter().map(|[call, ret]| if *ret < 0 { -1 } else { ret - call }).collect(),
         process: shown.iter().map(|op| op.process).collect(),
         key: shown.iter().map(|op| op.key).collect(),
         status: shown.iter().map(|op| status(op.status)).collect(),

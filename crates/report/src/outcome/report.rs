@@ -175,6 +175,13 @@ impl Report {
         serde_json::to_value(self).expect("a report is plain data")
     }
 
+    /// The same as indented text.
+    #[doc(hidden)]
+    #[inline(never)]
+    pub fn to_pretty_json(&self) -> String {
+        serde_json::to_string_pretty(self).expect("a report is plain data")
+    }
+
     /// The report after an edit of the texts in its JSON; `None` if the edit says that it changed nothing.
     /// It is not generic: each crate that reads a report from JSON would get a megabyte of code.
     #[inline(never)]

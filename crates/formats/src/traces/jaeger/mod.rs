@@ -7,14 +7,17 @@
 mod write;
 
 use super::named_ids;
-use super::otlp::json_decode::{EventFields, LinkFields, ResourceFields, ScopeFields, Sink, SpanFields, StatusFields};
+use super::otlp::json_decode::{
+    Decoded, EventFields, LinkFields, ResourceFields, ScopeFields, Sink, SpanFields, StatusFields,
+};
 use super::scalars::{base64, padded, text};
 use super::streamed::{Level, each, stream};
-use crate::syntax::json::{AnyValue, At, Decode, Entries, KeyValue, List, Scalar, Seed, Text, message};
+use super::streamed_input::Input;
+use crate::store::ResourceId;
+use crate::syntax::json::{AnyValue, Entries, KeyValue, List, Scalar, Text, message};
 use crate::{Format, Reading, Source, Writes};
-use serde::de::{DeserializeSeed, Deserializer, IgnoredAny, MapAccess, SeqAccess, Visitor};
+use serde::de::{Deserialize, DeserializeSeed, Deserializer, IgnoredAny, MapAccess, SeqAccess, Visitor};
 use std::borrow::Cow;
-use std::cell::Cell;
 use std::collections::BTreeMap;
 use std::fmt;
 use std::io;
@@ -100,14 +103,14 @@ impl Level for Trace {
 
 /// The processes of a trace, and the spans of each process, as read so far.
 #[derive(Default)]
-struct Seen<'de> {
-    processes: Entries<Process<'de>>,
+struct Seen {
+    processes: Vec<(String, ResourceId)>,
     spans: BTreeMap<String, Vec<usize>>,
 }
 
-struct Fields<'s, 'a, 'de> {
+struct Fields<'s, 'a> {
     sink: &'s mut Sink<'a>,
-    seen: &'s mut Seen<'de>,
+    seen: &'s mut Seen,
     /// Whether this is the outermost value, which may have `data` or be a list.
     outermost: bool,
 }
@@ -115,9 +118,7 @@ struct Fields<'s, 'a, 'de> {
 fn decode_trace<'de, D: Deserializer<'de>>(sink: &mut Sink<'_>, input: D, outermost: bool) -> Result<(), D::Error> {
     let mut seen = Seen::default();
     let result = input.deserialize_any(Fields { sink, seen: &mut seen, outermost });
-    for (name, process) in seen.processes.0 {
-        let resource = resource(process);
-        let id = sink.resource(&resource, &Text::default());
+    for (name, id) in seen.processes {
         for at in seen.spans.remove(&name).into_iter().flatten() {
             sink.into.spans.set_resource(at..at + 1, id);
         }
@@ -129,7 +130,7 @@ fn decode_trace<'de, D: Deserializer<'de>>(sink: &mut Sink<'_>, input: D, outerm
     result
 }
 
-impl<'de> Visitor<'de> for Fields<'_, '_, 'de> {
+impl<'de> Visitor<'de> for Fields<'_, '_> {
     type Value = ();
     fn expecting(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         f.write_str("an object with `data` or `spans`")
@@ -148,18 +149,16 @@ impl<'de> Visitor<'de> for Fields<'_, '_, 'de> {
     fn visit_map<A: MapAccess<'de>>(self, mut map: A) -> Result<(), A::Error> {
         let mut known = false;
         while let Some(field) = map.next_key::<String>()? {
-            let fault = Cell::new(None);
             match &*field {
                 "data" if self.outermost => map.next_value_seed(each::<Trace>(self.sink))?,
                 "spans" => map.next_value_seed(Spans { sink: self.sink, of: &mut self.seen.spans })?,
-                "processes" => self.seen.processes = map.next_value_seed(Seed::at(At::top(&fault)))?,
+                "processes" => self.seen.processes = map.next_value_seed(Processes(self.sink))?,
                 _ => {
                     map.next_value::<IgnoredAny>()?;
                     continue;
                 }
             }
             known = true;
-            self.sink.tell(&fault);
         }
         if !known {
             self.sink.skip("not a trace of Jaeger's: expected `data` or `spans`".to_owned());
@@ -168,13 +167,50 @@ impl<'de> Visitor<'de> for Fields<'_, '_, 'de> {
     }
 }
 
-struct SpanSeed<'s, 'a, 'f>(&'s mut Sink<'a>, At<'f>);
+/// The processes of a trace, which become resources.
+struct Processes<'s, 'a>(&'s mut Sink<'a>);
 
-impl<'de> DeserializeSeed<'de> for SpanSeed<'_, '_, '_> {
-    type Value = Span<'de>;
-    fn deserialize<D: Deserializer<'de>>(self, input: D) -> Result<Span<'de>, D::Error> {
-        self.0.begin_span();
-        Span::decode(input, self.1)
+impl<'de> DeserializeSeed<'de> for Processes<'_, '_> {
+    type Value = Vec<(String, ResourceId)>;
+    fn deserialize<D: Deserializer<'de>>(self, parser: D) -> Result<Self::Value, D::Error> {
+        let ahead = self.0.input.map(Input::ahead);
+        match ahead.as_ref().and_then(|ahead| ahead.next_object()) {
+            Some(processes) => IgnoredAny::deserialize(parser).map(|_| store_processes(self.0, processes)),
+            None => Decoded::deserialize(parser).map(|processes| store_processes(self.0, processes)),
+        }
+    }
+}
+
+fn store_processes(sink: &mut Sink<'_>, processes: Decoded<Entries<'_, Process<'_>>>) -> Vec<(String, ResourceId)> {
+    sink.tell(&processes.fault);
+    let store =
+        |(name, process): (Cow<'_, str>, _)| (name.into_owned(), sink.resource(&resource(process), &Text::default()));
+    processes.value.0.into_iter().map(store).collect()
+}
+
+impl<'de> DeserializeSeed<'de> for &mut Spans<'_, '_> {
+    type Value = ();
+    /// Decodes the next span of the list.
+    fn deserialize<D: Deserializer<'de>>(self, parser: D) -> Result<(), D::Error> {
+        self.sink.begin_span();
+        let ahead = self.sink.input.map(Input::ahead);
+        match ahead.as_ref().and_then(|ahead| ahead.begun_object()) {
+            Some(span) => IgnoredAny::deserialize(parser).map(|_| self.store(span)),
+            None => Decoded::deserialize(parser).map(|span| self.store(span)),
+        }
+    }
+}
+
+impl Spans<'_, '_> {
+    fn store(&mut self, span: Decoded<Span<'_>>) {
+        self.sink.tell(&span.fault);
+        let process = span.value.process.clone();
+        match (take(self.sink, span.value), process.as_str()) {
+            (Ok(_), process) if process.is_empty() => {}
+            (Ok(at), process) if let Some(spans) = self.of.get_mut(&*process) => spans.push(at),
+            (Ok(at), process) => drop(self.of.insert(process.into_owned(), vec![at])),
+            (Err(reason), _) => self.sink.skip(format!("span skipped: {reason}")),
+        }
     }
 }
 
@@ -200,17 +236,9 @@ impl<'de> Visitor<'de> for Spans<'_, '_> {
     fn visit_unit<E>(self) -> Result<(), E> {
         Ok(())
     }
-    fn visit_seq<A: SeqAccess<'de>>(self, mut items: A) -> Result<(), A::Error> {
-        let fault = Cell::new(None);
+    fn visit_seq<A: SeqAccess<'de>>(mut self, mut items: A) -> Result<(), A::Error> {
         self.sink.place.indices[1] = 0;
-        while let Some(span) = items.next_element_seed(SpanSeed(self.sink, At::top(&fault)))? {
-            self.sink.tell(&fault);
-            let process = span.process.as_str().into_owned();
-            match take(self.sink, span) {
-                Ok(at) if !process.is_empty() => self.of.entry(process).or_default().push(at),
-                Ok(_) => {}
-                Err(reason) => self.sink.skip(format!("span skipped: {reason}")),
-            }
+        while items.next_element_seed(&mut self)?.is_some() {
             self.sink.place.indices[1] += 1;
         }
         Ok(())
@@ -394,7 +422,7 @@ impl<'de> Tags<'de> {
 /// Separates tags that correspond to OTLP fields from ordinary attributes. If a tag is repeated, the last one wins,
 /// because exporters append theirs.
 fn tags<'de>(tags: Vec<Tag<'de>>, warnings: Vec<Text<'de>>) -> Tags<'de> {
-    let mut said = Tags::default();
+    let mut said = Tags { attributes: Vec::with_capacity(tags.len()), ..Tags::default() };
     let mut code = None;
     for tag in tags.into_iter().rev() {
         let name = tag.key.as_str();
@@ -451,13 +479,12 @@ fn is_error(attribute: &KeyValue<'_>) -> bool {
 
 /// Converts a tag to an attribute of its declared type, or of the value's JSON type if they don't match.
 fn attribute(tag: Tag<'_>) -> KeyValue<'_> {
-    let kind = tag.kind.as_str();
-    let value = match (&*kind, tag.value) {
+    let value = match (&*tag.kind.0, tag.value) {
         (_, Scalar::Absent) => AnyValue::Empty,
-        ("bool", value) if value.boolean().is_ok() => AnyValue::Bool(value),
-        ("int64", value) if value.signed().is_ok() => AnyValue::Int(value),
-        ("float64", value) if value.double().is_ok() => AnyValue::Double(value),
-        ("binary", Scalar::Text(value)) if base64(value.as_bytes()).is_ok() => AnyValue::Bytes(text(value)),
+        (b"bool", value) if value.boolean().is_ok() => AnyValue::Bool(value),
+        (b"int64", value) if value.signed().is_ok() => AnyValue::Int(value),
+        (b"float64", value) if value.double().is_ok() => AnyValue::Double(value),
+        (b"binary", Scalar::Text(value)) if base64(value.as_bytes()).is_ok() => AnyValue::Bytes(text(value)),
         (_, value) => plain(value),
     };
     KeyValue::new(tag.key, value)

@@ -6,6 +6,7 @@ use crate::Reading;
 use crate::store::{PositionUnit, ReadPosition};
 use crate::syntax::json::Decode;
 use crate::syntax::json::{At, KeyValue, List, Scalar, Text, message};
+use crate::traces::streamed_input::Input;
 use serde::de::{Deserialize, Deserializer, Error as _};
 use std::cell::Cell;
 use std::fmt;
@@ -43,8 +44,8 @@ pub(crate) struct Sink<'a> {
     pub(crate) place: Place,
     /// Start of the span that is being decoded.
     pub(crate) position: ReadPosition,
-    /// The parser's current line, for documents that span several lines.
-    pub(crate) line: Option<&'a Cell<u64>>,
+    /// What the parser reads, if a document is streamed.
+    pub(crate) input: Option<&'a Input>,
     /// Whether ids may be names.
     pub(crate) reads_names: bool,
     /// Whether a link without an id has no context, as in OTLP. In other formats it is damaged, and only zeros mean that.
@@ -54,8 +55,8 @@ pub(crate) struct Sink<'a> {
 impl Sink<'_> {
     /// Marks the parser's position as the start of a span.
     pub(crate) fn begin_span(&mut self) {
-        if let Some(line) = self.line {
-            self.position = ReadPosition::new(PositionUnit::Line, line.get());
+        if let Some(input) = self.input {
+            self.position = ReadPosition::new(PositionUnit::Line, input.line());
         }
     }
 }
@@ -114,12 +115,12 @@ message! {
 }
 
 /// A message that was decoded from the start of a text.
-pub(super) struct Decoded<T> {
-    pub(super) value: T,
+pub(crate) struct Decoded<T> {
+    pub(crate) value: T,
     /// What was expected of a field that was read as absent.
-    pub(super) fault: Cell<Option<&'static str>>,
+    pub(crate) fault: Cell<Option<&'static str>>,
     /// The number of bytes that the message took.
-    pub(super) length: usize,
+    pub(crate) length: usize,
 }
 
 impl<T> Decoded<T> {
@@ -138,7 +139,7 @@ impl<'de, T: Decode<'de>> Deserialize<'de> for Decoded<T> {
 }
 
 /// Decodes the message at the start of a text.
-pub(super) fn leading<'t, T: Decode<'t>>(text: &'t [u8]) -> serde_json::Result<Decoded<T>> {
+pub(crate) fn leading<'t, T: Decode<'t>>(text: &'t [u8]) -> serde_json::Result<Decoded<T>> {
     let mut json = serde_json::Deserializer::from_slice(text);
     // `At` limits the depth.
     json.disable_recursion_limit();

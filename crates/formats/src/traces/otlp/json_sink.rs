@@ -37,7 +37,7 @@ impl<'a> Sink<'a> {
             into,
             place,
             position: ReadPosition::new(PositionUnit::Line, line),
-            line: None,
+            input: None,
             reads_names: false,
             omits_zero_ids: true,
         }
@@ -55,7 +55,7 @@ impl<'a> Sink<'a> {
             into,
             place,
             position: ReadPosition::new(PositionUnit::Row, row),
-            line: None,
+            input: None,
             reads_names: false,
             omits_zero_ids: true,
         }

@@ -12,6 +12,7 @@ use crate::calls::undecided::CONTRADICTION_KEY;
 use crate::conditions::is_similar;
 use crate::options::spans::SpanMapping;
 use crate::stream::at::At;
+use crate::syntax::cell::Cell;
 use crate::syntax::json::{KeyValue, List, Scalar, Text};
 use crate::syntax::table::Header;
 use crate::text::dates::{RECENT_DAYS, date_advice};
@@ -339,9 +340,9 @@ pub(super) fn typed(row: &Value, header: &Header) -> Result<Value, String> {
     let cell = |(name, cell): (&str, &Value)| match cell.as_str().filter(|_| !is_text(name)) {
         Some(text) if is_time(name) => {
             let is_duration = role_of(name) == Some(Role::Duration);
-            Ok((Value::str(name), if is_duration { header.typed(text)? } else { header.time(text)? }))
+            Ok((Value::str(name), if is_duration { header.typed(text)? } else { header.time(text)? }.into_value()))
         }
-        Some(text) => Ok((Value::str(name), header.typed(text).unwrap_or_else(|_| cell.clone()))),
+        Some(text) => Ok((Value::str(name), header.typed(text).map_or_else(|_| cell.clone(), Cell::into_value))),
         None => Ok((Value::str(name), cell.clone())),
     };
     fields(row).map(cell).collect::<Result<_, String>>().map(Value::Map)

@@ -15,13 +15,15 @@ use super::records::is_span;
 use super::scalars::{padded, text};
 use super::shared_spans::part_shared;
 use super::streamed::{Level, each, stream};
+use super::streamed_input::Input;
 use crate::calls::undecided::{UNDECIDED_KEY, UNREAD_KEY};
 use crate::syntax::json::{AnyValue, At, Decode, Entries, KeyValue, List, Scalar, Text, message};
+use crate::syntax::json_cursor::JsonCursor;
 use crate::syntax::records::{Notation, SAMPLE, leading};
 use crate::text::names::{field, fields};
 use crate::text::times::magnitude;
 use crate::{Format, Reading, Source, Writes};
-use serde::de::value::{MapAccessDeserializer, StrDeserializer};
+use serde::de::value::StrDeserializer;
 use serde::de::{DeserializeSeed, Deserializer, IgnoredAny, MapAccess, SeqAccess, Visitor};
 use serde_json::Value;
 use std::borrow::Cow;
@@ -115,6 +117,25 @@ impl<'de, A: MapAccess<'de>> MapAccess<'de> for Watched<'_, A> {
     }
 }
 
+/// A span, and the names of its fields that Zipkin does not have.
+#[derive(Default)]
+struct WatchedSpan<'de> {
+    span: Span<'de>,
+    unread: Vec<String>,
+}
+
+impl<'de> Decode<'de> for WatchedSpan<'de> {
+    fn scan(cursor: &mut JsonCursor<'de>) -> Option<Self> {
+        Some(Self { span: Span::scan_passing(cursor, |name| FIELDS.contains(&name))?, unread: Vec::new() })
+    }
+
+    fn object<A: MapAccess<'de>>(fields: A, at: At<'_>) -> Result<Self, A::Error> {
+        let mut unread = Vec::new();
+        let span = Span::object(Watched { fields, unread: &mut unread }, at)?;
+        Ok(Self { span, unread })
+    }
+}
+
 fn read(source: &mut Source, into: &mut Reading) -> io::Result<()> {
     let first = into.spans.len();
     super::named_ids::note(source, ["traceId", "id"])?;
@@ -142,7 +163,7 @@ message! {
         local: Endpoint<'de> = "localEndpoint",
         remote: Endpoint<'de> = "remoteEndpoint",
         annotations: List<Annotation<'de>> = "annotations",
-        tags: Entries<Scalar<'de>> = "tags",
+        tags: Entries<'de, Scalar<'de>> = "tags",
         debug: Scalar<'de> = "debug",
     }
 }
@@ -188,15 +209,21 @@ impl<'de> Visitor<'de> for Fields<'_, '_> {
     }
     fn visit_map<A: MapAccess<'de>>(self, map: A) -> Result<(), A::Error> {
         self.sink.begin_span();
-        let fault = Cell::new(None);
-        let mut unread = Vec::new();
-        let map = Watched { fields: map, unread: &mut unread };
-        let span = Span::decode(MapAccessDeserializer::new(map), At::top(&fault))?;
-        self.sink.tell(&fault);
-        if let Err(reason) = take(self.sink, span, &unread) {
-            self.sink.skip(format!("span skipped: {reason}"));
+        let ahead = self.sink.input.map(Input::ahead);
+        let mut store = |WatchedSpan { span, unread }: WatchedSpan<'_>, fault: &Cell<_>| {
+            self.sink.tell(fault);
+            if let Err(reason) = take(self.sink, span, &unread) {
+                self.sink.skip(format!("span skipped: {reason}"));
+            }
+        };
+
+        match ahead.as_ref().and_then(|ahead| ahead.begun_object()) {
+            Some(span) => IgnoredAny.visit_map(map).map(|_| store(span.value, &span.fault)),
+            None => {
+                let fault = Cell::new(None);
+                WatchedSpan::object(map, At::top(&fault)).map(|span| store(span, &fault))
+            }
         }
-        Ok(())
     }
 }
 
@@ -264,7 +291,7 @@ struct Said<'de> {
     links: Vec<LinkFields<'de>>,
 }
 
-fn said(all: Vec<(String, Scalar<'_>)>) -> Said<'_> {
+fn said<'de>(all: Vec<(Cow<'de, str>, Scalar<'de>)>) -> Said<'de> {
     let Said { mut tags, mut resource, mut links } = Said::default();
     let named = all.iter().find(|(name, _)| name == "otel.status_code");
     let code = named.and_then(|(_, value)| STATUS_CODES.iter().position(|code| *code == as_text(value)));

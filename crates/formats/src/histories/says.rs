@@ -1,23 +1,12 @@
-//! A single line of `jsonl` with causet's own names, independent of other lines. Any other line goes to the
-//! [mapper](super::mapper), which also says what is wrong with it.
+//! What a record of a history says, once its fields have their roles.
 
 use super::cells::brief;
 use super::events::{same_transaction, split_tuple};
 use super::kind::Kind;
-use super::recorded_unit::UNIT_FIELD;
 use crate::omitted_result::is_zero;
-use crate::syntax::json_tokens::Tokens;
-use crate::syntax::strings::Strings;
 use crate::syntax::values::is_rounded;
 use causet_checkers::history::{Complete, Completion, OPEN, Value};
-use causet_checkers::vocabulary::operations::null_is_answer;
 use std::borrow::Cow;
-
-/// Further fields that are so common that they do not send their line to the mapper. They are unread all the same.
-const PASSED_OVER: [&str; 9] =
-    ["span_id", "attempts", "index", "node", "host", "server", "thread", "trace_id", UNIT_FIELD];
-/// The bit for a field that the kind of its record has no use for, such as the `time` of a complete operation.
-const SURPLUS: u16 = 1 << PASSED_OVER.len();
 
 /// What a record says.
 pub(super) enum Says<'a> {
@@ -38,35 +27,6 @@ pub(super) enum Says<'a> {
         has_result: bool,
     },
     Nemesis,
-}
-
-/// Parses a line; `None` if anything in it is unusual. `passed_over` gets a bit for each field that it does not read.
-#[inline(always)]
-pub(super) fn parse_line<'a>(mut tokens: Tokens<'a>, strings: &mut Strings, passed_over: &mut u16) -> Option<Says<'a>> {
-    let mut fields = Fields::default();
-    let mut has_more = tokens.take(b"{");
-    while has_more {
-        fields.read(&mut tokens, strings)?;
-        has_more = tokens.take(b",");
-    }
-    if !tokens.take(b"}") || !tokens.rest().is_empty() {
-        return None;
-    }
-
-    let is_mixed = fields.kind.is_some() && fields.status.is_some() || fields.call.is_some() && fields.value.is_some();
-    if is_mixed || fields.process.as_deref().is_some_and(|process| process.ends_with("nemesis")) {
-        return None;
-    }
-    // The mapper tells a result that is null from one that is missing.
-    let is_blank = fields.kind != Some(Kind::Invoke) && fields.result().is_none_or(Value::is_nil);
-    if is_blank && fields.function.as_deref().is_some_and(null_is_answer) {
-        return None;
-    }
-    let has_surplus = fields.call.is_some() && fields.time.is_some();
-    let bits = fields.passed_over | if has_surplus { SURPLUS } else { 0 };
-    let Ok(says) = fields.says() else { return None };
-    *passed_over |= bits;
-    Some(says)
 }
 
 impl Says<'_> {
@@ -108,8 +68,6 @@ pub(super) struct Fields<'a> {
     pub(super) time: Option<i64>,
     pub(super) call: Option<i64>,
     pub(super) ret: Option<i64>,
-    /// A bit for each of [`PASSED_OVER`].
-    pub(super) passed_over: u16,
 }
 
 impl<'a> Fields<'a> {
@@ -117,36 +75,6 @@ impl<'a> Fields<'a> {
     #[inline]
     pub(super) fn result(&self) -> Option<&Value> {
         self.value.as_ref().or(self.output.as_ref())
-    }
-
-    /// Reads a field with its name; `None` if it is unknown, repeated or malformed.
-    #[inline(always)]
-    fn read(&mut self, tokens: &mut Tokens<'a>, strings: &mut Strings) -> Option<()> {
-        // Comparing a name with those of its first letter is cheaper than searching for its end.
-        match tokens.rest().get(1)? {
-            b'p' if tokens.take_name(br#""process""#)? => set_once(&mut self.process, tokens.word()?),
-            b'f' if tokens.take_name(br#""f""#)? => set_once(&mut self.function, tokens.word()?),
-            b't' if tokens.take_name(br#""type""#)? => set_once(&mut self.kind, kind(tokens)?),
-            b's' if tokens.take_name(br#""status""#)? => set_once(&mut self.status, kind(tokens)?),
-            b'k' if tokens.take_name(br#""key""#)? => match tokens.plain_text() {
-                Some(text) => set_once(&mut self.key, Value::Str(strings.get(text))),
-                None => set_once(&mut self.key, shared(tokens.value()?, strings)),
-            },
-            b'v' if tokens.take_name(br#""value""#)? => set_once(&mut self.value, tokens.value()?),
-            b'i' if tokens.take_name(br#""input""#)? => set_once(&mut self.input, tokens.value()?),
-            b'o' if tokens.take_name(br#""output""#)? => set_once(&mut self.output, tokens.value()?),
-            b't' if tokens.take_name(br#""time""#)? => set_once(&mut self.time, tokens.integer()?),
-            b'c' if tokens.take_name(br#""call""#)? => set_once(&mut self.call, tokens.integer()?),
-            b'r' if tokens.take_name(br#""return""#)? => {
-                let time = tokens.integer()?;
-                set_once(&mut self.ret, if time == MAX_SAFE_INTEGER { OPEN } else { time })
-            }
-            _ => {
-                let name = tokens.plain_text()?;
-                self.passed_over |= 1 << PASSED_OVER.iter().position(|known| *known == name)?;
-                if tokens.take(b":") { tokens.value().map(drop) } else { None }
-            }
-        }
     }
 
     #[inline(always)]
@@ -229,41 +157,5 @@ fn rounded(value: &Value) -> Option<f64> {
         Value::List(items) => items.iter().find_map(rounded),
         Value::Map(pairs) => pairs.iter().find_map(|(_, value)| rounded(value)),
         _ => None,
-    }
-}
-
-/// `None` if the field is repeated.
-#[inline(always)]
-fn set_once<T>(field: &mut Option<T>, value: T) -> Option<()> {
-    if field.is_some() {
-        return None;
-    }
-    *field = Some(value);
-    Some(())
-}
-
-#[inline(always)]
-fn kind(tokens: &mut Tokens<'_>) -> Option<Kind> {
-    if tokens.take(br#""ok""#) { Some(Kind::Ok) } else { Kind::of(&tokens.word()?) }
-}
-
-/// A key whose text, if it has one, is stored once.
-#[inline]
-fn shared(key: Value, strings: &mut Strings) -> Value {
-    match key {
-        Value::Str(text) => Value::Str(strings.get(&text)),
-        other => other,
-    }
-}
-
-const MAX_SAFE_INTEGER: i64 = (1 << 53) - 1;
-
-/// Users of Porcupine record a timeout as a return at the largest integer of their language.
-pub(super) fn is_endless(time: &Value) -> bool {
-    match time {
-        Value::Int(MAX_SAFE_INTEGER | OPEN) => true,
-        Value::BigInt(digits) => digits.parse::<u64>().is_ok(),
-        Value::Float(time) => (OPEN as f64..=u64::MAX as f64).contains(&time.get()) || time.get() == f64::INFINITY,
-        _ => false,
     }
 }
