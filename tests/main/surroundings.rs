@@ -135,3 +135,18 @@ fn a_change_across_the_start_explains_nothing_after_it_has_returned() {
     let again = [enqueue("a"), enqueue("b"), enqueue("a"), dequeue("b"), dequeue("a"), dequeue("a")];
     run("fifo-queue", &again).exits(3).says_all(&["across `--since`"]);
 }
+
+#[test]
+fn a_listing_of_names_shows_which_versioned_keys_existed() {
+    let run = |second: &str| {
+        let listing = |id: u64, keys: &str| {
+            let mut span = span(id, 3, id * 100, id * 100 + 10);
+            span["attributes"] = attributes(&[("causet.op.f", json!("list")), ("causet.op.output", json!(keys))]);
+            line("ann", "a", span)
+        };
+        let spans = [listing(1, r#"["a", "b"]"#), listing(2, second)].concat();
+        Desk::with(&[("spans.jsonl", &spans)]).run("check spans.jsonl --model versioned-kv")
+    };
+    run(r#"["a", "b"]"#).exits(0);
+    run(r#"["a"]"#).exits(1);
+}

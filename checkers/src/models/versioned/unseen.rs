@@ -11,11 +11,17 @@ use crate::models::store::KeyOp;
 pub(super) struct Unseen {
     /// The conditions that it does not meet.
     refused: Vec<Condition>,
+    /// Whether a listing has shown it, without its value.
+    is_listed: bool,
 }
 
 impl State {
     pub(crate) fn is_unseen(&self) -> bool {
         self.unseen.is_some()
+    }
+
+    fn listed(&self) -> Self {
+        Self { unseen: self.unseen.clone().map(|unseen| Unseen { is_listed: true, ..unseen }), ..self.clone() }
     }
 
     pub(crate) fn unknown() -> Self {
@@ -31,13 +37,17 @@ impl State {
 }
 
 impl VersionedKv {
-    /// The states of an unseen key after its part of an operation on a store. A listing without values reveals nothing.
+    /// The states of an unseen key after its part of an operation on a store.
     pub(crate) fn reveal(&self, state: &State, part: &KeyOp) -> Vec<State> {
         let change = |value| Op::Change { value, condition: Condition::None, outcome: Outcome::Applied(None) };
         let op = match part {
             KeyOp::Absent => Op::Get(Some((Value::Nil, None))),
             KeyOp::Holds(value) => Op::Get(Some((value.clone(), None))),
-            KeyOp::Present | KeyOp::AtVersion(_) => Op::Get(None),
+            KeyOp::Present => return vec![state.listed()],
+            KeyOp::AtVersion(version) if state.is_current && state.version != *version => return Vec::new(),
+            KeyOp::AtVersion(version) => {
+                return vec![State { version: version.clone(), is_current: true, ..state.listed() }];
+            }
             KeyOp::Put(value) => change(Some(value.clone())),
             KeyOp::Delete => change(None),
             KeyOp::Versioned(op) => Op::clone(op),
@@ -58,7 +68,7 @@ impl VersionedKv {
             Op::Change { condition, outcome: Outcome::Refused, .. } => {
                 let mut refused = unseen.refused.clone();
                 refused.extend((!refused.contains(condition)).then(|| condition.clone()));
-                return next.push(State { unseen: Some(Unseen { refused }), ..state.clone() });
+                return next.push(State { unseen: Some(Unseen { refused, ..*unseen }), ..state.clone() });
             }
             Op::Get(Some((value, version))) => (Some(value), version.as_ref()),
             Op::Change { condition: Condition::Value(value), .. } => (Some(value), None),
@@ -69,7 +79,7 @@ impl VersionedKv {
         // The version that a change gives may be the first one, or follow any other.
         let absent = State { value: None, was_deleted: true, unseen: None, ..state.clone() };
         let present = State { value: Some(named.cloned().unwrap_or_default()), unseen: None, ..state.clone() };
-        let present = match version {
+        let present = match version.filter(|_| !state.is_current) {
             Some(version) => State { version: version.clone(), is_current: true, ..present },
             None => present,
         };
@@ -82,7 +92,7 @@ impl VersionedKv {
             };
             unseen.refused.iter().all(|condition| is_open(condition) || self.meeting(start, condition).is_none())
         };
-        let starts = [Some(absent), Some(present).filter(|_| named != Some(&Value::Nil))];
+        let starts = [Some(absent).filter(|_| !unseen.is_listed), Some(present).filter(|_| named != Some(&Value::Nil))];
         for start in starts.into_iter().flatten().filter(is_possible) {
             // A change with an unknown outcome that had no effect reveals nothing.
             let is_idle = |after: &State| matches!(op, Op::Change { outcome: Outcome::Unknown, .. }) && *after == start;
