@@ -82,11 +82,11 @@ impl Assembly {
             let cells =
                 pairs.iter().map(|(name, value)| (name.as_str().and_then(|it| columns.find(it)), Cell::of(value)));
             if let Some(flat) = columns.read_cells(cells, &mut self.memory) {
-                let present = flat.columns;
+                let introduced = flat.columns;
                 if self.flat_record(at, flat) {
                     return;
                 }
-                self.introductions.count(present);
+                self.introductions.count(introduced);
             }
         }
 
@@ -107,12 +107,12 @@ impl Assembly {
     /// Adds a record that was read by its columns. Returns false if it has to go through [`Self::record`] instead.
     #[inline]
     #[must_use]
-    pub(super) fn flat_record(&mut self, at: At, FlatRecord { says, columns }: FlatRecord<'_>) -> bool {
+    pub(super) fn flat_record(&mut self, at: At, FlatRecord { says, columns, present }: FlatRecord<'_>) -> bool {
         if columns & self.introductions.due != 0 {
             return false;
         }
 
-        self.mapper.unused.note_flat(&says);
+        self.mapper.unused.note_flat(&says, present);
         if let Says::Event { kind: Kind::Invoke, process, .. } = &says {
             self.mapper.pending.supersede(process);
         }

@@ -10,6 +10,7 @@ use super::kind::Kind;
 use super::mapper::{is_vague, may_be_busy, may_return_outcome, meaning_of_code, status_word};
 use super::refusal::Refusal;
 use super::says::{Fields, Says};
+use super::unused::Sides;
 use super::values::{ValueSide, place_value};
 use crate::options::history::{Meaning, OperationMapping};
 use crate::syntax::cell::{Cell, CellSource};
@@ -27,6 +28,7 @@ pub(super) struct FlatRecord<'a> {
     pub(super) says: Says<'a>,
     /// A bit for each column that it has.
     pub(super) columns: u64,
+    pub(super) present: Sides,
 }
 
 /// What one thread has learned from the records before.
@@ -234,7 +236,11 @@ impl Columns {
             }
             Some(_) => false,
         };
-        if is_remarkable { None } else { Some(FlatRecord { says: fields.says().ok()?, columns }) }
+        if is_remarkable {
+            None
+        } else {
+            Some(FlatRecord { present: Sides::present(&fields), says: fields.says().ok()?, columns })
+        }
     }
 
     /// `None` if the operation has fields of its own.

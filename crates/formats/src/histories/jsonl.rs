@@ -136,7 +136,7 @@ fn is_plain(text: &[u8]) -> bool {
         Some(FlatRecord { says: Says::Event { key: None, value, function, .. }, .. }) => {
             value.as_pair().is_none() || matches!(&*function, "cas" | "txn")
         }
-        Some(FlatRecord { says: Says::Operation { .. }, columns }) => {
+        Some(FlatRecord { says: Says::Operation { .. }, columns, .. }) => {
             columns & own.select(|column| column == Column::Value) == 0
         }
         other => other.is_some(),

@@ -30,6 +30,27 @@ struct Blank {
     field: Option<String>,
 }
 
+/// A flag each for the input and the output of a record.
+#[derive(Clone, Copy)]
+pub(super) struct Sides {
+    input: bool,
+    output: bool,
+}
+
+impl Sides {
+    /// Those that a record has a field for.
+    #[inline(always)]
+    pub(super) fn present(found: &Fields<'_>) -> Self {
+        Self { input: found.input.is_some() || found.value.is_some(), output: found.result().is_some() }
+    }
+
+    /// Those of a record's sides that mean nothing without a value: the input of a write, and the output of a read.
+    fn needed(function: &str, sides: Self) -> Self {
+        let is_write = has_no_result(function) || function.eq_ignore_ascii_case("cas");
+        Self { input: sides.input && is_write, output: sides.output && is_observation(function) }
+    }
+}
+
 pub(super) struct Unused {
     /// The paths whose whole value is understood.
     known: Vec<String>,
@@ -175,9 +196,9 @@ impl Unused {
         let function = found.function.as_deref().unwrap_or_default();
         let has_input = matches!(found.kind, None | Some(Kind::Invoke));
         let has_output = matches!(found.kind.or(found.status), None | Some(Kind::Ok));
-        let is_write = has_no_result(function) || function.eq_ignore_ascii_case("cas");
-        let lacks_output = has_output && is_observation(function) && found.output.is_none() && found.value.is_none();
-        let lacks_input = has_input && is_write && found.input.is_none() && found.value.is_none();
+        let needs = Sides::needed(function, Sides { input: has_input, output: has_output });
+        let present = Sides::present(found);
+        let (lacks_input, lacks_output) = (needs.input && !present.input, needs.output && !present.output);
         let lacks_return = found.kind.is_none() && found.ret.is_none() && found.status != Some(Kind::Info);
         for (lacks, known) in
             [(lacks_return, RETURN), (lacks_output, OUTPUT), (lacks_input, INPUT), (lacks_input || lacks_output, VALUE)]
@@ -189,9 +210,7 @@ impl Unused {
                 ));
             }
         }
-        self.reads =
-            (self.reads.0 || lacks_output, self.reads.1 || has_output && is_observation(function) && !lacks_output);
-        self.writes = (self.writes.0 || lacks_input, self.writes.1 || has_input && is_write && !lacks_input);
+        self.note_sides(needs, present);
         self.has_key |= found.key.is_some();
         // An id that several operations have is that of their object.
         if let Some((name, id)) =
@@ -215,6 +234,11 @@ impl Unused {
             self.suspects.note_result(function, result);
         }
         Ok(())
+    }
+
+    fn note_sides(&mut self, needs: Sides, present: Sides) {
+        self.reads = (self.reads.0 || needs.output && !present.output, self.reads.1 || needs.output && present.output);
+        self.writes = (self.writes.0 || needs.input && !present.input, self.writes.1 || needs.input && present.input);
     }
 
     /// Notes whether a change for which null is an answer has a result. `name` is the recorder's.
@@ -256,7 +280,7 @@ impl Unused {
 
     /// Notes a record that was read by its columns.
     #[inline]
-    pub(super) fn note_flat(&mut self, says: &Says<'_>) {
+    pub(super) fn note_flat(&mut self, says: &Says<'_>, present: Sides) {
         let returned = match says {
             Says::Event { function, kind: kind @ (Kind::Invoke | Kind::Ok), value, .. } => {
                 self.suspects.count((function, *kind == Kind::Ok));
@@ -277,18 +301,16 @@ impl Unused {
         if self.reads.1 && self.writes.1 {
             return;
         }
-        let (function, has_output) = match says {
-            Says::Event { function, kind, value, .. } => (function, *kind == Kind::Ok && !value.is_nil()),
+        let (function, sides) = match says {
+            Says::Event { function, kind, .. } => {
+                (function, Sides { input: *kind == Kind::Invoke, output: *kind == Kind::Ok })
+            }
             Says::Operation { function, complete, .. } => {
-                (function, matches!(&complete.completion, Completion::Ok(output) if !output.is_nil()))
+                (function, Sides { input: true, output: matches!(complete.completion, Completion::Ok(_)) })
             }
             Says::Nemesis => return,
         };
-        if is_observation(function) {
-            self.reads.1 |= has_output;
-        } else {
-            self.writes.1 = true;
-        }
+        self.note_sides(Sides::needed(function, sides), present);
     }
 
     /// Says which fields of the mapping no record has, and whether the values may be in fields that it does not name.
