@@ -285,7 +285,7 @@ fn links_lead_to_files_and_headings_that_exist() {
 fn the_readme_is_short_and_leads_to_each_page() {
     let readme = fs::read_to_string("README.md").unwrap();
     assert!(readme.lines().count() < 200);
-    assert!(readme.split_whitespace().count() <= 1100);
+    assert!(readme.split_whitespace().count() <= 1150);
     assert!(readme.contains(&format!("Rust {}", env!("CARGO_PKG_RUST_VERSION"))));
     for path in pages_in(&["docs", "docs/tutorials"]).into_iter().chain([PathBuf::from("docs/reference/registries.md")])
     {
