@@ -134,6 +134,19 @@ fn a_change_across_the_start_explains_nothing_after_it_has_returned() {
     let dequeue = |element: &str| ("dequeue", "q", Value::Null, json!(element));
     let again = [enqueue("a"), enqueue("b"), enqueue("a"), dequeue("b"), dequeue("a"), dequeue("a")];
     run("fifo-queue", &again).exits(3).says_all(&["across `--since`"]);
+
+    // Two calls run across the start, and the removal among them has found an element.
+    let mut spans = String::new();
+    let calls = [enqueue("a"), dequeue("x"), dequeue("y"), enqueue("a"), dequeue("a"), dequeue("a")];
+    for (id, (function, key, input, output)) in (1..).zip(calls) {
+        let start = if id <= 2 { id } else { id * 1_000 };
+        let mut span = span(id, 3, start, start + 10);
+        let value = if input.is_null() { ("causet.op.output", output) } else { ("causet.op.input", input) };
+        span["attributes"] = attributes(&[("causet.op.f", json!(function)), ("causet.op.key", json!(key)), value]);
+        spans += &line("ann", "a", span);
+    }
+    let desk = Desk::with(&[("spans.jsonl", &spans)]);
+    desk.run("check spans.jsonl --since 2026-09-21T14:13:20.005Z --model fifo-queue").exits(0);
 }
 
 #[test]

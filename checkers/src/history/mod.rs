@@ -26,7 +26,7 @@ pub use declaration::Declaration;
 pub(crate) use numbers::Numbers;
 pub use operation::{OPEN, Operation, Status};
 #[doc(hidden)]
-pub use recording::{Loss, Period, Placement, Recording};
+pub use recording::{Crossing, Loss, Period, Placement, Recording};
 pub(crate) use selection::Selected;
 pub(crate) use steps::{
     Action, LIST, NIL, Step, Steps, commit_version, parts, predicate_read, step_name, steps, without_commit,

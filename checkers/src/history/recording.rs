@@ -46,6 +46,14 @@ impl Loss {
     }
 }
 
+/// How an operation ended that began before the period of a recording.
+#[derive(Clone, Debug, PartialEq, Eq)]
+#[doc(hidden)]
+pub struct Crossing {
+    pub ret: i64,
+    pub output: Value,
+}
+
 /// What is known about the recording of a history from a running system.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 #[doc(hidden)]
@@ -54,9 +62,9 @@ pub struct Recording {
     pub is_excerpt: bool,
     /// The time at which they were cut off, if the user has chosen it.
     pub since: Option<i64>,
-    /// By position: when an operation returned that began before that time. It counts as pending, since it may have taken effect
+    /// By position: the operations that began before that time. They count as pending, since they may have taken effect
     /// before those that were cut off.
-    pub crossing: Arc<BTreeMap<u64, i64>>,
+    pub crossing: Arc<BTreeMap<u64, Crossing>>,
     /// Whether the operations are commands of a server such as Redis: values are its raw bytes, and keys may expire.
     pub is_cache: bool,
     /// The keys in such a server, if the history has other operations too.

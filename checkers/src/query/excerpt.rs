@@ -4,7 +4,7 @@ use super::excuses::{Admitted, weigh};
 use super::{Prepared, Query};
 use crate::budget::Shrink;
 use crate::history::{
-    Complete, Completion, History, HistoryBuilder, OPEN, Period, Placement, Recording, Status, Value,
+    Complete, Completion, Crossing, History, HistoryBuilder, OPEN, Period, Placement, Recording, Status, Value,
 };
 use crate::properties::{Object, PropertyEntry, TimeUse, linearizability};
 use crate::verdict::{Cause, CauseKind, Counterexample, Verdict};
@@ -80,7 +80,7 @@ impl Prepared<'_> {
         }
 
         let changes = object.1.iter().filter(|&&index| self.model.only_reads(self.history, index) == Ok(false));
-        let last = changes.filter_map(|&index| crossing_return(self.history, index)).max();
+        let last = changes.filter_map(|&index| crossing(self.history, index)).map(|end| end.ret).max();
         let Some(since) = last.map(|last| last.saturating_add(self.history.skew()).saturating_add(1)) else {
             return verdict;
         };
@@ -103,8 +103,8 @@ impl Prepared<'_> {
         for &index in &object.1 {
             builder.set_fields(history.fields(index as usize).clone());
             history.copy_to(&mut builder, index, |copy| {
-                if let Some(ret) = crossing_return(history, index) {
-                    (copy.ret, copy.completion) = (Some(ret.max(copy.call)), Completion::Ok(Value::Nil));
+                if let Some(Crossing { ret, output }) = crossing(history, index) {
+                    (copy.ret, copy.completion) = (Some(copy.call.max(*ret)), Completion::Ok(output.clone()));
                 }
             });
         }
@@ -126,15 +126,15 @@ impl Prepared<'_> {
     }
 }
 
-/// When an operation returned that counts as pending, because it began before the recording's period.
-fn crossing_return(history: &History, index: u32) -> Option<i64> {
-    history.recording().crossing.get(&history.position(index as usize)?).copied()
+/// The end of an operation that counts as pending, because it began before the recording's period.
+fn crossing(history: &History, index: u32) -> Option<&Crossing> {
+    history.recording().crossing.get(&history.position(index as usize)?)
 }
 
 /// Whether an operation had returned before a time, whatever the clocks are.
 fn has_ended(history: &History, index: u32, time: i64) -> bool {
     let ret = history.time_ns(index as usize).map_or(history.operation(index).ret, |(_, ret)| ret);
-    crossing_return(history, index).unwrap_or(ret).saturating_add(history.skew()) < time
+    crossing(history, index).map_or(ret, |end| end.ret).saturating_add(history.skew()) < time
 }
 
 fn is_inferred(history: &History, process: &str) -> bool {

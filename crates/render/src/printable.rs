@@ -42,6 +42,13 @@ pub fn tame(text: &mut String) -> bool {
 
 /// The report with all its texts made safe. It works on the serialized report, so that it covers every field.
 pub(super) fn printable(report: &Report) -> Cow<'_, Report> {
+    // JSON escapes control characters, so that most reports need no second look.
+    let json = report.to_pretty_json();
+    let has_control = ["\\b", "\\f", "\\n", "\\r", "\\t", "\\u"].iter().any(|escape| json.contains(escape));
+    if !has_control && !json.contains(|c| c != '\n' && is_wild(c)) {
+        return Cow::Borrowed(report);
+    }
+
     report.with_edited_texts(&tame_all).map_or(Cow::Borrowed(report), Cow::Owned)
 }
 

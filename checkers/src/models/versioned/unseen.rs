@@ -93,7 +93,10 @@ impl VersionedKv {
             unseen.refused.iter().all(|condition| is_open(condition) || self.meeting(start, condition).is_none())
         };
         let starts = [Some(absent).filter(|_| !unseen.is_listed), Some(present).filter(|_| named != Some(&Value::Nil))];
-        for start in starts.into_iter().flatten().filter(is_possible) {
+        // Without a condition, a change of the absent key allows all that it allows after a value. One state is then enough,
+        // which keeps a change of many keys from multiplying them.
+        let is_plain = matches!(op, Op::Change { condition: Condition::None, outcome: Outcome::Applied(_), .. });
+        for start in starts.into_iter().flatten().filter(is_possible).take(if is_plain { 1 } else { 2 }) {
             // A change with an unknown outcome that had no effect reveals nothing.
             let is_idle = |after: &State| matches!(op, Op::Change { outcome: Outcome::Unknown, .. }) && *after == start;
             next.extend(self.next(&start, op).map(|after| if is_idle(&after) { state.clone() } else { after }));

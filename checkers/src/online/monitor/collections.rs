@@ -109,8 +109,9 @@ impl<R: Reporter> Monitor<R> {
         let wait = 2 * self.delay;
         let settled = object.operations.iter().filter(|one| now >= one.arrived + wait && one.has_returned());
         let Some(end) = settled.map(|operation| operation.ret).max() else { return Ok(None) };
-        if object.start.take().is_some() {
-            // It was a collection until now, of which a part was forgotten.
+        let skew = self.reporter.clock_uncertainty();
+        if object.start.take().is_some() || object.follower.as_ref().is_some_and(|follower| follower.skew() < skew) {
+            // It was a collection until now, of which a part was forgotten; or its states rest on clocks that have since proved worse.
             self.counts.unchecked += object.start_over(now);
         }
         if object.follower.is_none() {
@@ -131,9 +132,7 @@ impl<R: Reporter> Monitor<R> {
         let given: u64 = called.iter_mut().map(LiveOperation::count).sum();
 
         let violation = follower.follow(key, called, end);
-        let is_excused = matches!(violation, Ok(Some(_)))
-            && (self.losses_during(follower.begin, end).next().is_some()
-                || follower.skew() < self.reporter.clock_uncertainty());
+        let is_excused = matches!(violation, Ok(Some(_))) && self.losses_during(follower.begin, end).next().is_some();
         let skipped = if violation.is_ok() && !is_excused { follower.skipped().min(given) } else { given };
         self.counts.unchecked += skipped;
         self.counts.checked += given - skipped;

@@ -86,7 +86,10 @@ impl Assembly {
                 if self.flat_record(at, flat) {
                     return;
                 }
-                self.introductions.count(introduced);
+
+                let is_time = |column| matches!(column, Column::Time(_) | Column::Call(_) | Column::Return(_));
+                let still_due = if self.mapper.clock.knows_notation() { 0 } else { columns.select(is_time) };
+                self.introductions.count(introduced & !still_due);
             }
         }
 

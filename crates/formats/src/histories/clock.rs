@@ -125,6 +125,11 @@ impl Clock {
         }
     }
 
+    /// Whether a time has shown if the file has dates or numbers. A time of 0 shows neither.
+    pub(super) fn knows_notation(&self) -> bool {
+        self.has_dates.is_some()
+    }
+
     /// Whether the times that were read have a unit that is no guess.
     pub(super) fn knows_unit(&self) -> bool {
         self.has_stated_unit || self.has_dates == Some(true)

@@ -40,7 +40,7 @@ pub(super) struct Mapper {
     pub(super) pending: PendingCalls,
     /// By function: the first record that only the default of `process` has given to the nemesis.
     markers: BTreeMap<String, At>,
-    clock: Clock,
+    pub(super) clock: Clock,
     /// Whether the records are events in JSON.
     pub(super) has_json_events: bool,
     /// The first word of an unknown outcome that the recorder may mean as a failure.
@@ -497,8 +497,10 @@ impl Mapper {
             let paths = mapping.process.as_ref().map(|paths| paths.all().join("` and `"));
             expected(&paths, "process", "text or a number")
         })?;
-        let name =
-            name.ok_or_else(|| expected(&mapping.name_paths().first().cloned(), "f", "the name of the operation"))?;
+        let name = name.ok_or_else(|| match is_return {
+            true => format!("process {process} completes an operation which it never called"),
+            false => expected(&mapping.name_paths().first().cloned(), "f", "the name of the operation"),
+        })?;
         if kind == Some(Meaning::Invoke) {
             lane = self.pending.begin(id, &process, &name)?;
         }

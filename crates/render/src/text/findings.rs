@@ -7,6 +7,7 @@ use crate::numbers::{count, counted, moment};
 use crate::outcome::{Analysis, Finding, Report, ServerFault, Severity};
 use crate::style::{BAD, DIM, GOOD, HEAD, ODD};
 use std::collections::BTreeSet;
+use unicode_width::UnicodeWidthStr;
 
 /// The findings of an analysis, in rows of one or two lines.
 pub(super) struct Findings<'a> {
@@ -108,7 +109,7 @@ impl<'a> Findings<'a> {
         let others = group.others(self.analysis).map_or_else(String::new, |others| format!(" (and {others})"));
         let title = if self.opened == Some(number - 1) { "see above" } else { title.as_str() };
         let text = format!("{rule}: {}: {title}", format!("{} {}", span.service, span.operation).trim());
-        let room = look.width.saturating_sub(format!("{indent}F-{number} {severity} {others}").chars().count());
+        let room = look.width.saturating_sub(format!("{indent}F-{number} {severity} {others}").width());
         let text = if look.height.is_some() { truncated(&text, room) } else { text };
         put!(out, "{indent}F-{number} {style}{severity}{style:#} {text}{DIM}{others}{DIM:#}");
     }

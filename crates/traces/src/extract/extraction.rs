@@ -9,7 +9,7 @@ use crate::store::{SpanStore, StoredSpan, Sym};
 use causet_checkers::PlainHistory;
 use causet_checkers::history::commands::{Flush, Parse};
 use causet_checkers::history::{
-    Complete, Completion, Declaration, History, HistoryBuilder, Loss, OPEN, Period, Placement, Recording, Value,
+    Complete, Completion, Crossing, Declaration, History, HistoryBuilder, Loss, OPEN, Period, Placement, Recording, Value,
 };
 use causet_checkers::models::Options;
 use causet_checkers::order::Sort;
@@ -152,7 +152,7 @@ pub struct Extraction {
     /// By span: the fields that declare the level of its operation.
     pub(super) declarations: BTreeMap<usize, Value>,
     /// See [`Recording::crossing`].
-    pub(super) crossing: BTreeMap<u64, i64>,
+    pub(super) crossing: BTreeMap<u64, Crossing>,
 }
 
 impl Extraction {
@@ -189,8 +189,10 @@ impl Extraction {
         match self.scope.period.place(draft.call, ret.unwrap_or(OPEN)) {
             Placement::Outside => return,
             Placement::Straddling if draft.operation.completion != Completion::Fail => {
-                self.crossing.extend(ret.filter(|_| is_early).map(|ret| (draft.span as u64, ret)));
-                draft.operation.completion = Completion::Info;
+                let completion = std::mem::replace(&mut draft.operation.completion, Completion::Info);
+                if let (true, Some(ret), Completion::Ok(output)) = (is_early, ret, completion) {
+                    self.crossing.insert(draft.span as u64, Crossing { ret, output });
+                }
             }
             Placement::Straddling | Placement::Inside => {}
         }
