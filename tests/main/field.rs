@@ -8,6 +8,11 @@ fn batches_workflows_and_streams() {
 }
 
 #[test]
+fn sentences_that_depend_on_facts() {
+    run("refuted");
+}
+
+#[test]
 fn queues_late_work_and_routes() {
     run("asynchronous");
 }

@@ -163,3 +163,20 @@ fn a_listing_of_names_shows_which_versioned_keys_existed() {
     run(r#"["a", "b"]"#).exits(0);
     run(r#"["a"]"#).exits(1);
 }
+
+#[test]
+fn a_change_of_many_unseen_keys_leaves_one_state() {
+    let keys = Value::Object((0..40).map(|key| (format!("k{key}"), json!(1))).collect());
+    let mut put = span(1, 3, 100, 110);
+    put["attributes"] =
+        attributes(&[("causet.op.f", json!("multi-put")), ("causet.op.input", json!(keys.to_string()))]);
+    let mut get = span(2, 3, 200, 210);
+    get["attributes"] = attributes(&[
+        ("causet.op.f", json!("get")),
+        ("causet.op.key", json!("k0")),
+        ("causet.op.output", json!("[7, 5]")),
+    ]);
+
+    let spans = line("ann", "a", put) + &line("ann", "a", get);
+    Desk::with(&[("spans.jsonl", &spans)]).run("check spans.jsonl --model versioned-kv").exits(1);
+}

@@ -323,6 +323,12 @@ impl Transactions<'_> {
             .links
             .iter()
             .any(|link| Some(link.to) == reader && matches!(link.relation, Relation::Session | Relation::Time));
+        let process = |transaction: u32| self.history.operation(self.span(transaction).operation).process;
+        let is_seen_by_session = |link: &Link| {
+            let is_own =
+                matches!(link.relation, Relation::Seen { witness, .. } if process(witness) == process(link.from));
+            is_own && cycle.scope == LevelScope::Session
+        };
         // Adya's G2-item has only anti-dependencies on items.
         let (name, summary) = match (cycle.anomaly, cycle.links.iter().any(is_phantom)) {
             (Anomaly::WriteSkew | Anomaly::G2Item, true) => {
@@ -331,6 +337,10 @@ impl Transactions<'_> {
             (Anomaly::GSingle, true) => ("G-single", "a predicate read missed a write that is before it (phantom)"),
             // Only the time or the session puts the reader after the write, so its reads agree with each other.
             (Anomaly::GSingle, _) if is_late => ("G-single", "a transaction read an old snapshot (stale read)"),
+            // The reader need not have read anything of the transaction that it missed.
+            (anomaly @ Anomaly::FracturedRead, _) if cycle.links.iter().any(is_seen_by_session) => {
+                (anomaly.id(), "a transaction missed a write of an earlier one of its session")
+            }
             (anomaly, _) => (anomaly.id(), anomaly.summary()),
         };
         let name = format!("{name}{}", cycle.scope.suffix());

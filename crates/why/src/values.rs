@@ -240,20 +240,27 @@ impl<'h> Writers<'h> {
         })
     }
 
-    /// A write whose value is in one part of a result twice, and more often than it wrote it.
+    /// A write whose value is in one part of a result twice, and more often than it wrote it. Copies that results showed
+    /// before its call are not its own.
     pub(super) fn doubled(&self, result: OperationId) -> Option<OperationId> {
         let operation = self.operation(result);
         let mut shown = parts(operation, &operation.output).into_iter().chain(polled(&operation.output));
         shown.find_map(|Shown { object, mut values }| {
             values.sort_unstable();
             let mut twice = values.windows(2).filter(|pair| pair[0] == pair[1]);
-            let count = |values: &[Value], value: &Value| values.iter().filter(|other| *other == value).count();
             twice.find_map(|pair| {
                 let writer = (*self.by_value.get(&(object, pair[0].clone()))?)?;
                 let write = self.operation(writer);
-                let written = parts(write, &write.input).into_iter().filter(|part| part.object == object);
-                let written: usize = written.map(|part| count(&part.values, &pair[0])).sum();
-                (count(&values, &pair[0]) > written).then_some(writer)
+                let count = |values: &[Value]| values.iter().filter(|other| **other == pair[0]).count();
+                let copies = |parts: Vec<Shown<'_>>| {
+                    Vec::from_iter(parts.iter().filter(|part| part.object == object).map(|part| count(&part.values)))
+                };
+
+                let written: usize = copies(parts(write, &write.input)).into_iter().sum();
+                let earlier =
+                    (0..self.history.len()).map(|id| self.operation(id)).filter(|other| other.ret < write.call);
+                let before = earlier.flat_map(|other| copies(parts(other, &other.output))).max().unwrap_or(0);
+                (count(&values) > written + before).then_some(writer)
             })
         })
     }

@@ -11,6 +11,7 @@ use causet_pipeline::{self as pipeline, OrderQuestion, SpanName};
     override_usage = "causet order [OPTIONS] <INPUT>... --from <SPAN> --to <SPAN>\n       causet order [OPTIONS] <INPUT>... --concurrent-with <SPAN>",
     after_help = "SPAN is a span id prefix, TRACE:SPAN, or a W3C `traceparent`.
 SPAN@start, SPAN@end and SPAN@2 (the second event recorded in it) name one event.
+In a log with vector clocks, HOST:2 is the second event of a host.
 
 Two events are related by happens-before, or concurrent. Two spans are:
   before       if the first ends before the second starts (after: the other way round)

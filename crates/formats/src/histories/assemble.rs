@@ -357,6 +357,23 @@ mod tests {
     }
 
     #[test]
+    fn a_date_is_refused_after_numbers_that_begin_at_zero() {
+        let event = |kind: &str, time: &str| {
+            json_value(&format!(r#"{{"client": 1, "op": "put", "value": 1, "kind": "{kind}", "ts": {time}}}"#)).unwrap()
+        };
+        let mut records = Vec::from_iter((0..8).map(|time| event(["call", "return"][time % 2], &time.to_string())));
+        let mut source = Source::plain([]);
+        let mut assembly = Assembly::new(&source, &records, KeyMode::Auto);
+        assert!(assembly.columns.is_some());
+
+        records.push(event("call", "\"2026-01-31T12:00:00Z\""));
+        (1..).zip(&records).for_each(|(line, record)| assembly.record(At { line, byte: 0 }, Ok(record)));
+        let mut reading = Reading::default();
+        assembly.finish_json(&mut source, &mut reading);
+        assert!(format!("{:?}", reading.skipped.first()).contains("dates and numbers"));
+    }
+
+    #[test]
     fn columns_read_what_the_mapper_would() {
         let mut state = 5_u64;
         let mut below = |bound: usize| {

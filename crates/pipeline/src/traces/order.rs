@@ -33,7 +33,8 @@ pub fn order(data: &Data, question: &OrderQuestion, context: &Context) -> Result
     let comparer = Comparer::new(store);
     let mut remarks = Vec::new();
     let mut find = |name: &SpanName| -> Result<(usize, At), String> {
-        let (span, at) = name.find(store)?;
+        let event = Some(&name.text).filter(|text| name.at == At::Whole && text.contains(':'));
+        let (span, at) = event.and_then(|id| comparer.event_named(id)).map_or_else(|| name.find(store), Ok)?;
         let Some(other) = comparer.stand_in(span) else { return Ok((span, at)) };
         remarks.push(format!(
             "span {} has no exact events, so the answer is about {:016x}, which recorded those of the same call",
@@ -67,7 +68,7 @@ pub fn order(data: &Data, question: &OrderQuestion, context: &Context) -> Result
 }
 
 /// A span or one of its events, as written by users: the beginning of a span id, `TRACE:SPAN`, or a `traceparent`;
-/// followed by `@start`, `@end` or `@2` for an event.
+/// followed by `@start`, `@end` or `@2` for an event. An event of a log with vector clocks is also `HOST:NUMBER`.
 #[derive(Clone, Debug)]
 pub struct SpanName {
     text: String,
@@ -96,7 +97,8 @@ impl FromStr for SpanName {
         }
         let (trace, span) = ids.split_once([':', '/']).unwrap_or(("", ids));
         let is_hexadecimal = |id: &str, digits| id.len() <= digits && id.bytes().all(|byte| byte.is_ascii_hexdigit());
-        if span.is_empty() || !is_hexadecimal(span, 16) || !is_hexadecimal(trace, 32) {
+        let may_be_event = ids.rsplit_once(':').is_some_and(|(_, number)| number.parse::<u64>().is_ok());
+        if !may_be_event && (span.is_empty() || !is_hexadecimal(span, 16) || !is_hexadecimal(trace, 32)) {
             return Err("expected a span id of at most 16 hexadecimal digits, TRACE:SPAN, or a traceparent".to_owned());
         }
         Ok(Self { text: ids.to_owned(), trace: trace.to_lowercase(), span: span.to_lowercase(), at })

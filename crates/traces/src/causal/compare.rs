@@ -1,7 +1,7 @@
 //! Compares spans by the causal order and builds the reports of the result.
 
 use super::before::{ClockOrder, Finished, SpanMoments, SpanTimes, answered_client, is_presumed};
-use super::exact::{ExactEdge, ExactEvent, ExactOrder};
+use super::exact::{ExactEdge, ExactEvent, ExactKind, ExactOrder};
 use super::extent::{Extent, Standing, Truth, stand};
 use super::graph::gaps::Gaps;
 use super::graph::{CausalGraph, EdgeKind, EventId};
@@ -363,6 +363,15 @@ impl<'a> Comparer<'a> {
         chain.map(|other| other.index()).find(|other| self.recorded[*other].is_some())
     }
 
+    /// The exact event with an id.
+    pub fn event_named(&self, id: &str) -> Option<(usize, At)> {
+        let Order::Exact(order) = &self.order else { return None };
+        let event = order.events().find(|event| order.id(*event).to_string() == id)?;
+        let span = order.span(event);
+        let earlier = order.events().filter(|other| order.span(*other) == span).position(|other| other == event)?;
+        Some((span, At::Recorded(earlier + 1)))
+    }
+
     pub(super) fn extent(&self, (span, at): (usize, At)) -> Result<Extent, String> {
         let missing = |what: &str| Err(format!("span {:016x} {what}", self.store.span(span).id()));
         let one = |event: u32| Ok(Extent { span, first: event, last: event, open: false });
@@ -497,7 +506,11 @@ impl<'a> Comparer<'a> {
         match &self.order {
             Order::Exact(order) => {
                 let event = ExactEvent::numbered(event);
-                self.placed(order.span(event), order.label(event), order.time(self.store, event))
+                let label = match order.text(self.store, event) {
+                    text if text.is_empty() || order.kind(event) != ExactKind::Other => order.label(event),
+                    text => format!("{} ({text})", order.label(event)),
+                };
+                self.placed(order.span(event), label, order.time(self.store, event))
             }
             Order::Rebuilt(graph) => {
                 let event = EventId(event);

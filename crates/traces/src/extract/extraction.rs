@@ -9,7 +9,8 @@ use crate::store::{SpanStore, StoredSpan, Sym};
 use causet_checkers::PlainHistory;
 use causet_checkers::history::commands::{Flush, Parse};
 use causet_checkers::history::{
-    Complete, Completion, Crossing, Declaration, History, HistoryBuilder, Loss, OPEN, Period, Placement, Recording, Value,
+    Complete, Completion, Crossing, Declaration, History, HistoryBuilder, Loss, OPEN, Period, Placement, Recording,
+    Value,
 };
 use causet_checkers::models::Options;
 use causet_checkers::order::Sort;

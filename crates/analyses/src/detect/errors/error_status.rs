@@ -1,6 +1,6 @@
 //! `error-status`: operations whose calls fail, and where those errors began.
 
-use crate::calls::{Failures, Operation, Sampling};
+use crate::calls::{Because, Failures, Operation, Sampling};
 use crate::causal::span_ref;
 use crate::detect::prelude::*;
 use crate::store::StoredSpan;
@@ -49,6 +49,12 @@ fn tally<'a>(view: &View<'a>, _: &Thresholds) -> Tally {
     };
     let is_fallout =
         |span: usize| [store.span(span), witness(store.span(span))].iter().any(|end| account.is_fallout(*end));
+    let is_surplus = |span: usize| {
+        let mut above = [store.span(span), witness(store.span(span))].into_iter().flat_map(|end| calls.upwards(end));
+        above.any(
+            |end| matches!(account.because(end), Some(Because::Cancelled(by)) if !calls.has_failed(store.span(by))),
+        )
+    };
     // If the span that a timeout waited for did not fail, the timeout is the first error.
     let is_caused = |span: usize| {
         is_fallout(span) || {
@@ -65,12 +71,19 @@ fn tally<'a>(view: &View<'a>, _: &Thresholds) -> Tally {
     let mut tally = Tally::by_operation(view, errors, |errors| {
         let origins = errors.iter().filter(|(_, is_caused)| !is_caused).count() as u64;
         let has_fallout = errors.iter().any(|(span, _)| is_fallout(*span as usize)).then_some(1);
+        let has_real_cause =
+            errors.iter().any(|(span, is_caused)| *is_caused && !is_surplus(*span as usize)).then_some(1);
         let is_stream = |span: u32| view.graph.family().is_stream(store.span(span as usize));
         let has_other_errors = errors.iter().any(|(span, _)| !is_stream(*span)).then_some(1);
         // Prefer an example in which the error began.
         let ranked = errors.iter().map(|(span, is_caused)| (i64::from(*is_caused), *span));
         let found = Examples::noted(store, ranked, note);
-        Counts { found, sums: [origins, 0, 0], peaks: [has_fallout, has_other_errors, None, None], ..Counts::default() }
+        Counts {
+            found,
+            sums: [origins, 0, 0],
+            peaks: [has_fallout, has_other_errors, has_real_cause, None],
+            ..Counts::default()
+        }
     });
     let sampling = Sampling::new(store);
     if sampling.max_weight() > 1.0 {
@@ -97,9 +110,11 @@ fn judge(tally: &Tally, _: &Tally, thresholds: &Thresholds) -> Vec<Finding> {
         if (share / (errors as f64 / *calls as f64)).ln().abs() > 0.01 {
             title += &format!(" ({:.2} % before sampling)", share * 100.0);
         }
-        let caused = match counts.peaks[0] {
-            Some(_) => "caused by other calls that failed or timed out",
-            None => "caused by failed downstream calls",
+        let [has_fallout, _, has_real_cause, _] = counts.peaks.map(|peak| peak.is_some());
+        let caused = match (has_fallout, has_real_cause) {
+            (true, false) => "cancelled once other calls had answered",
+            (true, true) => "caused by other calls that failed or timed out",
+            (false, _) => "caused by failed downstream calls",
         };
         if origins == 0 {
             title += &format!(", all {caused}");

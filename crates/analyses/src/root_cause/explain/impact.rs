@@ -14,7 +14,7 @@ use crate::root_cause::significance::MIN_REQUESTS;
 use crate::root_cause::traffic::Traffic;
 use crate::store::{StoredSpan, Sym};
 use causet_checkers::order::Sort;
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 
 /// Completes a suspect. `bad` are the traces of the incident that are slow or failed.
 pub(crate) fn complete(
@@ -29,7 +29,11 @@ pub(crate) fn complete(
         Change::EarlyEnd(..) | Change::Unanswered(..) | Change::Failures(..) => true,
         _ => return,
     };
-    let named = sightings.seen.iter().filter(|of| of.shows).map(|of| of.span.trace()).collect();
+    let mut named: BTreeMap<usize, Vec<StoredSpan<'_>>> = BTreeMap::new();
+    for sighting in sightings.seen.iter().filter(|of| of.shows) {
+        named.entry(sighting.span.trace()).or_default().push(sighting.span);
+    }
+
     let bad = bad.iter().filter(|bad| bad.failed == failed);
     (cause.impact, cause.waiting) = impact(calls, clue, &named, bad, &mut cause.affected);
     cause.affected.sort_unstable();
@@ -107,10 +111,11 @@ struct Explained {
 }
 
 /// The traces that a suspect explains, of the root operation with the most of them; and the services that wait for it.
+/// `named` has the spans that show its change, by trace.
 fn impact<'a>(
     calls: &Calls<'_>,
     clue: &Clue<'_>,
-    named: &foldhash::HashSet<usize>,
+    named: &BTreeMap<usize, Vec<StoredSpan<'_>>>,
     bad: impl Iterator<Item = &'a BadTrace<'a>>,
     affected: &mut Vec<u128>,
 ) -> (Option<Impact>, Vec<String>) {
@@ -134,11 +139,14 @@ fn impact<'a>(
         counted.there += ns_there;
         counted.whole += trace.parts.iter().map(|(_, ns)| ns).sum::<u64>();
         // A trace that is slow at another place of the suspect may be so by chance.
-        if !named.contains(&trace.root.trace()) {
-            continue;
-        }
+        let Some(changed) = named.get(&trace.root.trace()) else { continue };
         counted.is_named = true;
         all_named += 1;
+
+        // A caller that needs only a quorum goes on without the slow call.
+        if clue.is_timing() && !are_nested(calls, there.iter().map(|(span, _)| *span), changed) {
+            continue;
+        }
 
         // By service: its distance from the root, and the time for which it waited.
         let mut above: BTreeMap<Sym, [u64; 2]> = BTreeMap::new();
@@ -169,6 +177,14 @@ fn impact<'a>(
         waiting.into_iter().filter(|(_, [traces, _])| traces * 2 >= all_named).collect();
     waiting.order_by_number(|(_, [traces, depths])| depths * 1000 / traces);
     (impact, waiting.into_iter().map(|(service, _)| text(service)).collect())
+}
+
+/// Whether one of the parts of a path is one of some spans, or above or below one.
+fn are_nested<'a>(calls: &Calls<'_>, parts: impl Iterator<Item = StoredSpan<'a>>, spans: &[StoredSpan<'_>]) -> bool {
+    let upwards = |span: usize| calls.family.upwards(calls.store.span(span)).map(|above| above.index());
+    let spans = BTreeSet::from_iter(spans.iter().map(|span| span.index()));
+    let above = BTreeSet::from_iter(spans.iter().flat_map(|span| upwards(*span)));
+    parts.map(|part| part.index()).any(|part| above.contains(&part) || upwards(part).any(|span| spans.contains(&span)))
 }
 
 /// Whether a suspect is responsible for the time that a path spends in a span, or for its error.

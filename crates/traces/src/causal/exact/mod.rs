@@ -322,6 +322,11 @@ impl ExactOrder {
         UnknownPairs { unknown, of: PAIRS }
     }
 
+    /// The name of the span event, which is the message of a line of a log.
+    pub(super) fn text<'a>(&self, store: &'a SpanStore, event: ExactEvent) -> &'a str {
+        store.text(self.events[event.index()].name)
+    }
+
     /// All events with their clocks, in a linear extension of the causal order.
     pub fn rows<'a>(&'a self, store: &'a SpanStore) -> impl Iterator<Item = OrderedEvent<'a>> {
         let mut order: Vec<ExactEvent> = self.events().collect();
@@ -333,7 +338,7 @@ impl ExactOrder {
                     Id::Number(number) => EventName::Number(*number),
                     Id::Text(text) => EventName::Text(text),
                 },
-                text: match store.text(self.events[event.index()].name) {
+                text: match self.text(store, event) {
                     "" => self.label(event),
                     name => name.to_owned(),
                 },

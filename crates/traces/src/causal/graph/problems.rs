@@ -3,7 +3,7 @@
 use crate::calls::Family;
 use crate::causal::diagnose::{Diagnoses, TraceProblem};
 use crate::causal::recorded_clocks::Reader;
-use crate::store::{Any, SpanStore, Sym};
+use crate::store::{Any, SpanStore, StoredSpan, Sym};
 use crate::trace_context::MalformedHeader;
 use causet_checkers::beginning;
 use foldhash::{HashMap, HashMapExt};
@@ -81,10 +81,17 @@ fn look_at_spans(store: &SpanStore, family: &Family, problems: &mut Diagnoses) {
     let mut roots = vec![0u32; store.traces().len()];
     let devices = family.devices(store);
     let mut first_span = vec![None; store.traces().len()];
+    // A log with vector clocks has no spans of its own, so each of its hosts is read as one.
+    let clock = store.key("causet.clock.vector");
+    let is_host_of_log = |span: StoredSpan<'_>| {
+        let has_clock = |rows| store.attributes().pairs(rows).any(|(key, _)| Some(key) == clock);
+        span.name() == span.service() && span.events().next().is_some_and(|event| has_clock(event.attributes))
+    };
+
     for span in store.iter() {
         let at = span.index();
         first_span[span.trace()].get_or_insert(at);
-        if span.parent() == 0 {
+        if span.parent() == 0 && !(roots[span.trace()] > 0 && is_host_of_log(span)) {
             roots[span.trace()] += 1;
         }
         if span.end() == 0 {
