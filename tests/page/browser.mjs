@@ -54,3 +54,10 @@ export async function open(browser, address, options = {}) {
 export async function painted(page) {
   for (let frame = 0; frame < 4; frame++) await page.evaluate(() => new Promise(requestAnimationFrame));
 }
+
+/** Replaces the text of a box with real keys, which a handler could cancel. @param {import("playwright-core").Locator} box @param {string} text */
+export async function typeInto(box, text) {
+  await box.selectText();
+  await box.press("Backspace");
+  await box.pressSequentially(text);
+}

@@ -63,7 +63,11 @@ test("the live page follows what arrives, and keeps what the reader did", async 
   await page.keyboard.press(" ");
   await page.locator(".list button", { hasText: "GET /paused" }).waitFor();
 
-  await page.locator("#filter").fill("stock");
+  await page.locator("h1").selectText();
+  await page.getByRole("button", { name: "Paused while text is selected" }).click();
+  assert.equal(await page.locator("#live").innerText(), "Pause");
+
+  await page.locator("#filter").pressSequentially("stock");
   assert.equal(await page.locator(".list button").count(), 3);
   await page.locator(".list button").first().click();
   await page.locator(".spans .name").nth(1).click();
@@ -86,6 +90,26 @@ test("the live page follows what arrives, and keeps what the reader did", async 
     }
   }
   assert.deepEqual(problems, []);
+});
+
+test("hidden tabs leave their connections to others, and catch up when they are shown", async () => {
+  const context = await browser.newContext();
+  const show = (/** @type {import("playwright-core").Page} */ page, /** @type {boolean} */ isShown) => page.evaluate((value) => {
+    Object.defineProperty(document, "hidden", { value, configurable: true });
+    document.dispatchEvent(new Event("visibilitychange"));
+  }, !isShown);
+  for (let tabs = 0; tabs < 8; tabs++) {
+    const page = await context.newPage();
+    await page.goto(`${live}/`);
+    await page.waitForSelector("body.ready");
+    await show(page, false);
+  }
+
+  await send({ resourceSpans: [single(2001, "GET /hidden")] });
+  while (!(await (await fetch(live)).text()).includes("GET /hidden")) await new Promise((done) => setTimeout(done, 200));
+  await show(context.pages()[0], true);
+  await context.pages()[0].locator(".list button", { hasText: "GET /hidden" }).waitFor();
+  await context.close();
 });
 
 test("a waterfall names the nodes of a cluster, and shows the logs of a span", async () => {

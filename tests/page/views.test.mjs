@@ -3,7 +3,7 @@
 import assert from "node:assert/strict";
 import { join } from "node:path";
 import { after, test } from "node:test";
-import { folder, input, launch, open, painted, report } from "./browser.mjs";
+import { folder, input, launch, open, painted, report, typeInto } from "./browser.mjs";
 import { CASES, INCIDENT, STALE_READ, attributes, history, order, span } from "./inputs.mjs";
 
 /** @typedef {import("playwright-core").Page} Page */
@@ -37,6 +37,10 @@ const text = (/** @type {Page} */ page, /** @type {string} */ selector) => page.
 const texts = (/** @type {Page} */ page, /** @type {string} */ selector) => page.locator(selector).allTextContents();
 const number = (/** @type {Page} */ page, /** @type {string} */ selector) => page.locator(selector).count();
 const press = (/** @type {Page} */ page, /** @type {string} */ name) => page.getByRole("button", { name, exact: true }).first().click();
+const findOperation = async (/** @type {Page} */ page, /** @type {string} */ query) => {
+  await typeInto(page.getByLabel("Find an operation"), query);
+  await page.keyboard.press("Enter");
+};
 const box = async (/** @type {Page} */ page, /** @type {string} */ selector) => (await page.locator(selector).first().boundingBox()) ?? assert.fail(selector);
 
 /** Where the visible part of the history begins, and its width; in percent. @param {Page} page */
@@ -112,8 +116,7 @@ scenario("the steps of a history have their states, up to the one that no order 
 
 scenario("failed and pending operations are found, and have links", PAGES.history, async (page) => {
   for (const [query, outcome, color] of [["failed", /failed: it had no effect/, "dim"], ["pending", /unknown: it may take effect/, "odd-fill"]]) {
-    await page.getByLabel("Find an operation").fill(`${query}`);
-    await page.keyboard.press("Enter");
+    await findOperation(page, `${query}`);
     assert.match(await text(page, ".inspector"), /** @type {RegExp} */ (outcome));
     assert.ok((await pixels(page, `${color}`)) > 20);
   }
@@ -124,6 +127,44 @@ scenario("failed and pending operations are found, and have links", PAGES.histor
   await page.getByRole("link", { name: "Show in the history" }).click();
   await page.locator(".order .stuck").waitFor();
 });
+
+/** Two keys with a stale read each, by the clients 1 and 10. */
+const twoViolations = report(["check", "--model", "kv", input("two.jsonl", ["1", "10"].flatMap((client) =>
+  [{ f: "put", input: 7 }, { f: "put", input: 8 }, { f: "get", output: 7 }].map((operation, at) =>
+    ({ process: `client-${client}`, key: `k${client}`, call: 2 * at, return: 2 * at + 1, status: "ok", ...operation }))))]);
+
+scenario("a search matches whole numbers", twoViolations, async (page) => {
+  await findOperation(page, "client-1");
+  assert.match(await text(page, ".history .tools output"), /of 3$/);
+});
+
+scenario("a link into the second counterexample marks that one", twoViolations, async (page) => {
+  await press(page, "Next of 2 counterexamples");
+  await page.locator(".lanes").press("Home");
+  const [key, marked] = [await page.getByLabel("Key", { exact: true }).inputValue(), await text(page, ".inspector")];
+  await page.reload();
+  await page.waitForSelector("body.ready");
+  assert.deepEqual([await page.getByLabel("Key", { exact: true }).inputValue(), await text(page, ".inspector")], [key, marked]);
+});
+
+scenario("a link to a missing trace says so, and shows no other", `${PAGES.orders}#trace=${"f".repeat(32)}`, async (page) => {
+  assert.match(await text(page, "#gone"), /^Trace f+ is not in this page/);
+  assert.equal(await number(page, ".spans"), 0);
+});
+
+for (const [name, address] of Object.entries(PAGES)) {
+  scenario(`Tab passes through the whole page (${name})`, address, async (page) => {
+    // The details of a span have links, in which the keys of the waterfall do not apply.
+    if (await number(page, ".spans .name")) await page.locator(".spans .name").first().click();
+    await page.evaluate(() => document.body.append(Object.assign(document.createElement("button"), { id: "last" })));
+    await page.locator("#bar a").first().focus();
+
+    const most = await number(page, "a, button, input, select, summary, [tabindex], .scroll, .graph, pre");
+    const isAtEnd = () => page.evaluate(() => document.activeElement?.id === "last");
+    for (let presses = 0; presses < most && !(await isAtEnd()); presses++) await page.keyboard.press("Tab");
+    assert.ok(await isAtEnd());
+  });
+}
 
 for (const name of /** @type {const} */ (["faults", "simulated"])) {
   scenario(`faults are bands (${name})`, PAGES[name], async (page) => {
@@ -213,9 +254,9 @@ scenario("a long list is shortened, and counterexamples follow each other", repo
   await press(page, "Next of 30 counterexamples");
   assert.match(await text(page, ".inspector"), /linearizable, key 1\b/);
   // Another key has an operation in line 29.
-  await page.locator("#filter").fill("key 29 keys.jsonl:60");
+  await typeInto(page.locator("#filter"), "key 29 keys.jsonl:60");
   assert.equal(await number(page, ".card:visible"), 1);
-  await page.locator("#filter").fill("");
+  await typeInto(page.locator("#filter"), "");
   await press(page, "Show all 30");
   assert.equal(await number(page, ".card:visible"), 30);
 });
@@ -244,15 +285,15 @@ scenario("a waterfall folds, zooms, and shows the critical path, attributes and 
 
 scenario("traces are searched by attribute, duration and failure", PAGES.orders, async (page) => {
   for (const [query, traces, spans] of [["item=sku-2", 1, undefined], [">70ms", 3, 2], ["error", 3, 1], ["stock >70ms", 0, 0], ["retry", 3, 1]]) {
-    await page.getByRole("searchbox").fill(`${query}`);
+    await typeInto(page.getByRole("searchbox"), `${query}`);
     assert.equal(await number(page, ".list button"), traces, `${query}`);
     if (spans !== undefined) assert.equal(await number(page, ".match"), spans, `${query}`);
   }
-  await page.getByRole("searchbox").fill("item=sku-1");
+  await typeInto(page.getByRole("searchbox"), "item=sku-1");
   await page.keyboard.press("Enter");
   assert.match(await text(page, "[aria-selected]"), /stock reserve/);
   assert.match(await text(page, ".waterfall h3 + p"), /0{31}1$/);
-  await page.getByRole("searchbox").fill("");
+  await typeInto(page.getByRole("searchbox"), "");
   await page.locator(".list button").first().focus();
   for (const key of ["ArrowDown", "Enter"]) await page.keyboard.press(key);
   assert.equal(await page.locator(".list button").nth(1).getAttribute("aria-current"), "true");
@@ -393,11 +434,11 @@ scenario("the first screen of steady traffic has the costliest requests", steady
 });
 
 scenario("a saved report calls no trace matching if it can't run the search", steady, async (page) => {
-  await page.getByRole("searchbox").fill("failed and not child(failed)");
+  await typeInto(page.getByRole("searchbox"), "failed and not child(failed)");
   for (const note of ["#bar output", "#durations .note", ".side .note"]) assert.match(await text(page, note), /can't run this search/);
   assert.doesNotMatch(await text(page, "body"), /matching/);
 
-  await page.getByRole("searchbox").fill("payments");
+  await typeInto(page.getByRole("searchbox"), "payments");
   assert.match(await text(page, "#durations .note"), /matching/);
   assert.doesNotMatch(await text(page, "body"), /can't run/);
 });

@@ -77,6 +77,9 @@ export function bisect(length, passes) {
 /** @param {string} text @param {number} most */
 export const shorten = (text, most) => (text.length <= most ? text : `${text.slice(0, Math.max(most - 1, 0))}…`);
 
+/** A regular expression for exactly a text. @param {string} text */
+export const literally = (text) => text.replace(/[.*+?^${}()|[\]\\]/g, "\\$&");
+
 /** @param {number} number */
 export const count = (number) => number.toLocaleString("en-US");
 

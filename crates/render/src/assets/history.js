@@ -1,6 +1,6 @@
 // The history view: its controls, the selection, and the steps around it with their states.
 
-import { Viewport, button, clamp, count, counted, duration, facts, fill, html, menu, moment, onKeys, onWidth, remember, scale, toggle } from "./dom.js";
+import { Viewport, button, clamp, count, counted, duration, facts, fill, html, literally, menu, moment, onKeys, onWidth, remember, scale, toggle } from "./dom.js";
 import { FAILED, LEGIBLE_ZOOM, PENDING, RETURNED, Run, Scene } from "./lanes.js";
 import { measures, paint, paintOverview } from "./paint.js";
 
@@ -127,7 +127,8 @@ export class HistoryView {
     const names = columns.keys.slice(0, MENU).map(({ name }) => `key ${name}`);
     this.keyMenu = menu("Key", [`all ${counted(columns.keys.length, "key")}`, ...names], (at) => this.arrange(at - 1, this.scene.timed));
     const search = html("input", { type: "search", placeholder: "Find an operation", "aria-label": "Find an operation" });
-    search.onkeydown = (event) => event.key === "Enter" && this.find(search.value, event.shiftKey);
+    // A handler that is a property cancels its key by returning false.
+    search.addEventListener("keydown", (event) => event.key === "Enter" && this.find(search.value, event.shiftKey));
     this.found.value = "";
     const jump = button(columns.marks.length > 1 ? `Next of ${counted(columns.marks.length, "counterexample")}` : "Jump to the counterexample", () => this.next());
     jump.className = "alarm";
@@ -220,22 +221,31 @@ export class HistoryView {
     return scene.lanes.length > CROWD || (processes.size > CROWD && range > this.legibleRange());
   }
 
-  /** Follows a link. @param {number} number @param {string | null} card @param {number} index */
+  /** Follows a link; false if the page lacks what it names. @param {number} number @param {string | null} card @param {number} index */
   go(number, card, index) {
-    if (!this.data.histories[number]) return;
+    if (!this.data.histories[number]) return false;
     if (number !== this.number) this.open(number);
-    const mark = this.scene.run.columns.marks.find((each) => each.card === card);
+
+    const { columns: { marks }, byIndex } = this.scene.run;
+    const mark = [this.mark, ...marks].find((each) => (card === null ? each?.operations.includes(index) : each?.card === card));
+    const operation = byIndex.get(index);
     if (mark) this.jump(mark);
-    else this.reveal(this.scene.run.byIndex.get(index));
+    this.reveal(operation);
+
+    const isFound = Boolean(mark ?? operation) || (card === null && index < 0);
+    if (!isFound) this.select(undefined);
+    return isFound;
   }
 
   /** @param {string} query @param {boolean} backwards */
   find(query, backwards) {
     const { operations, columns: { label, keys, process, processes, status } } = this.scene.run;
-    const words = query.toLowerCase().split(/\s+/).filter(Boolean);
+    // A number is matched as a whole, so that `client-1` is not `client-10`.
+    const pattern = (/** @type {string} */ word) => new RegExp(`${/^\d/.test(word) ? "(?<!\\d)" : ""}${literally(word)}${/\d$/.test(word) ? "(?!\\d)" : ""}`);
+    const words = query.toLowerCase().split(/\s+/).filter(Boolean).map(pattern);
     const matches = operations.filter(({ at, key }) => {
       const text = `${label[at]} ${keys[key].name} ${processes[process[at]]} ${status[at] === PENDING ? "pending" : ""}`.toLowerCase();
-      return words.every((word) => text.includes(word));
+      return words.every((word) => word.test(text));
     });
     const here = this.selected?.at ?? -1;
     const match = backwards ? (matches.findLast(({ at }) => at < here) ?? matches.at(-1)) : (matches.find(({ at }) => at > here) ?? matches[0]);

@@ -39,9 +39,9 @@ function replace(main, content, enhance) {
 export function follow(address, main, enhance) {
   let [latest, isPaused, isConnected] = ["", false, true];
   let queue = Promise.resolve();
+  const hasSelection = () => `${getSelection()}` !== "" && !(document.activeElement instanceof HTMLInputElement);
   const show = async () => {
-    const isBusy = one("#durations .chart:active") || (`${getSelection()}` !== "" && !(document.activeElement instanceof HTMLInputElement));
-    if (isPaused || !latest || isBusy) return;
+    if (isPaused || !latest || hasSelection() || one("#durations .chart:active")) return;
     const content = parse(latest);
     latest = "";
     const data = await unpack(content);
@@ -49,28 +49,41 @@ export function follow(address, main, enhance) {
     document.title = `causet: ${one("h1")?.textContent}`;
   };
   const update = () => {
-    pause.textContent = !isConnected ? "No connection; trying again" : isPaused ? "Continue" : "Pause";
-    pause.className = isConnected && !isPaused ? "" : "alarm";
+    pause.textContent = !isConnected ? "No connection; trying again" : isPaused ? "Continue" : hasSelection() ? "Paused while text is selected" : "Pause";
+    pause.className = pause.textContent === "Pause" ? "" : "alarm";
     queue = queue.then(show).catch(reportError);
   };
   const pause = button("Pause", () => {
-    isPaused = !isPaused;
+    if (hasSelection() && !isPaused) getSelection()?.removeAllRanges();
+    else isPaused = !isPaused;
     update();
   });
   Object.assign(pause, { id: "live", ariaLive: "polite" });
-  const events = new EventSource(address);
-  events.addEventListener("content", (event) => {
-    latest = event.data;
-    update();
-  });
-  events.addEventListener("rates", (event) => {
-    if (!isPaused) one("#rates")?.replaceWith(...parse(event.data).children);
-    update();
-  });
-  events.onopen = events.onerror = () => {
-    isConnected = events.readyState === EventSource.OPEN;
-    update();
+
+  const connect = () => {
+    const events = new EventSource(address);
+    events.addEventListener("content", (event) => {
+      latest = event.data;
+      update();
+    });
+    events.addEventListener("rates", (event) => {
+      if (!isPaused) one("#rates")?.replaceWith(...parse(event.data).children);
+      update();
+    });
+    events.onopen = events.onerror = () => {
+      isConnected = events.readyState === EventSource.OPEN;
+      update();
+    };
+    return events;
   };
+  // A browser opens at most six connections to a server, so a hidden tab gives up its own.
+  let connection = document.hidden ? undefined : connect();
+  document.addEventListener("visibilitychange", () => {
+    connection?.close();
+    connection = document.hidden ? undefined : connect();
+  });
+
+  document.addEventListener("selectionchange", update);
   addEventListener("keydown", (event) => {
     if (event.key !== " " || event.target !== document.body) return;
     event.preventDefault();

@@ -3,7 +3,7 @@
 //
 // The terms are those that clicks and drags write, and words. tests/page/search.test.mjs checks that they find the same traces here.
 
-import { UNITS } from "./dom.js";
+import { UNITS, literally } from "./dom.js";
 
 /** @typedef {import("./data.js").Span} Span */
 /** @typedef {import("./data.js").Trace} Trace */
@@ -19,9 +19,6 @@ const SPAN_FIELDS = { service: "service", "service.name": "service", operation: 
 
 /** @param {number} left @param {string} sign @param {number} right */
 const holds = (left, sign, right) => (left < right ? sign[0] === "<" : left > right ? sign[0] === ">" : left === right && sign[1] === "=");
-
-/** @param {string} text */
-const literally = (text) => text.replace(/[.*+?^${}()|[\]\\]/g, "\\$&");
 
 /** The attributes of the events of a span, the last event first. @param {Span} span */
 const ofEvents = (span) => span.events.toReversed().flatMap(([, , pairs]) => pairs);

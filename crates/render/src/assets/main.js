@@ -28,6 +28,8 @@ let traceOf = new Map();
 
 const matchCount = html("output");
 const navigation = html("div");
+/** Says that the page lacks what the address names. */
+const brokenLink = html("p", { id: "gone", role: "alert" });
 
 function filterPage() {
   const typed = isAnswered() ? "" : searchField.value.trim();
@@ -114,13 +116,15 @@ function navigate() {
   const hash = location.hash.slice(1);
   const asked = new URLSearchParams(hash);
   const [trace, number] = [asked.get("trace"), asked.get("history")];
-  if (trace !== null && traceView) {
-    if (traceView.go(trace, asked.get("span"))) traceView.stage.scrollIntoView();
-    traceView.waterfall?.selected?.element?.focus({ preventScroll: true });
-  } else if (number !== null && historyView) {
-    historyView.go(Number(number), asked.get("mark"), Number(asked.get("op") ?? -1));
-    one("#history")?.scrollIntoView();
-    historyView.canvas.focus({ preventScroll: true });
+  brokenLink.textContent = "";
+  if (trace !== null) {
+    if (traceView?.go(trace, asked.get("span"))) traceView.stage.scrollIntoView();
+    else brokenLink.textContent = `Trace ${trace} is not in this page${eventsAddress ? " any more" : ""}.`;
+    traceView?.waterfall?.selected?.element?.focus({ preventScroll: true });
+  } else if (number !== null) {
+    if (historyView?.go(Number(number), asked.get("mark"), Number(asked.get("op") ?? -1))) one("#history")?.scrollIntoView();
+    else brokenLink.textContent = "The operation that this link names is not in this page.";
+    historyView?.canvas.focus({ preventScroll: true });
   } else {
     const target = document.getElementById(hash);
     if (target?.closest("[hidden], .unmatched")) {
@@ -147,7 +151,7 @@ function themeButton() {
   }, "Change between light and dark");
 }
 
-const topBar = html("div", { id: "bar" }, html("a", { href: "#top", class: "brand" }, "causet"), searchForm, themeButton(), html("div", { class: "below" }, navigation, matchCount));
+const topBar = html("div", { id: "bar" }, html("a", { href: "#top", class: "brand" }, "causet"), searchForm, themeButton(), html("div", { class: "below" }, navigation, matchCount), brokenLink);
 watchSearch(filterPage);
 if (!isServed) searchField.onkeydown = onKeys({ Enter: () => traceView?.nextMatch() });
 main.before(topBar);

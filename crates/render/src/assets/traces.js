@@ -114,8 +114,12 @@ export class TraceView {
   /** Follows a link; false if the page does not have the trace. @param {string} id @param {string | null} span */
   go(id, span) {
     const trace = this.data.traces.find((each) => each.id === id);
+    if (!trace) {
+      this.waterfall = undefined;
+      fill(this.stage, []);
+    }
     this.open(trace);
-    if (trace) this.waterfall?.go(span);
+    this.waterfall?.go(span);
     return trace !== undefined;
   }
 }

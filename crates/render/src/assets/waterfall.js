@@ -111,7 +111,7 @@ export class Waterfall {
       Enter: () => this.selected && this.explain(this.selected), " ": () => this.selected && this.explain(this.selected),
       "+": () => view.zoom(2), "=": () => view.zoom(2), "-": () => view.zoom(0.5), 0: () => view.whole(),
     });
-    tree.onkeydown = (event) => event.target instanceof Element && event.target.role === "treeitem" && keys(event);
+    tree.addEventListener("keydown", (event) => event.target instanceof Element && event.target.role === "treeitem" && keys(event));
   }
 
   /** The bars take their places from two variables, so that zooming touches no row. */
