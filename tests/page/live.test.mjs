@@ -112,6 +112,15 @@ test("hidden tabs leave their connections to others, and catch up when they are 
   await context.close();
 });
 
+test("the headline counts more violations than the page lists", { timeout: 30_000 }, async () => {
+  const staleRead = (/** @type {number} */ key) => [["write", "input", "1"], ["write", "input", "2"], ["read", "output", "1"]].map(([f, field, value], at) =>
+    single(5001 + 10 * key + at, f, { attributes: attributes({ "causet.op.f": f, "causet.op.key": `k${key}`, "causet.op.process": `c${key}`, [`causet.op.${field}`]: value }) }));
+  await send({ resourceSpans: Array.from({ length: 25 }, (_, key) => staleRead(key)).flat() });
+
+  const { page } = await open(browser, `${live}/`);
+  await page.locator("h1", { hasText: /^26 violations/ }).waitFor();
+});
+
 test("a waterfall names the nodes of a cluster, and shows the logs of a span", async () => {
   const onNode = (/** @type {number} */ id) => {
     const group = span({ trace: 4000, id, parent: id - 1, service: "raft", name: "append", from: id, to: 9, epoch: Date.now() });

@@ -5,7 +5,7 @@ use causet_analyses::overview::{Choice, exhibit_traces};
 use causet_pipeline::exhibit_glance;
 use causet_render::{counted, findings_in_words, live, moment};
 use causet_report::outcome::Glance;
-use causet_report::outcome::{Answer, CheckResult, Exhibits};
+use causet_report::outcome::{CheckResult, Exhibits};
 use causet_traces::private::Privacy;
 use std::collections::{BTreeSet, VecDeque};
 use std::sync::{Arc, Weak};
@@ -17,6 +17,8 @@ const TRACES: Choice = Choice { traces: 200, bytes: 2 << 20, latest: true };
 pub(super) struct LatestViolations {
     /// The latest violations and corrections, the newest first, and when they were found.
     pub violations: VecDeque<(u64, CheckResult)>,
+    /// How many violations stand, including those that are too old to be shown.
+    pub total: u64,
     /// The latest summary of violations that began together.
     pub summary: Option<String>,
 }
@@ -50,7 +52,7 @@ impl Drawn {
 
 fn draw(
     Snapshot { data, mut report, one_in }: Snapshot,
-    LatestViolations { violations: results, summary }: &LatestViolations,
+    LatestViolations { violations: results, total, summary }: &LatestViolations,
     endpoint: &str,
     privacy: &Privacy,
 ) -> String {
@@ -61,7 +63,7 @@ fn draw(
     privacy.conceal(&mut report);
 
     // The verdict of a report is about one run; the headline says what is wrong now.
-    let violations = results.iter().filter(|(_, result)| result.answer == Answer::Violated).count() as u64;
+    let violations = *total;
     let mut headline = Vec::from_iter((violations > 0).then(|| counted(violations, "violation")));
     if violations > 0 {
         headline.extend(summary.clone());

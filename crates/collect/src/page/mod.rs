@@ -17,7 +17,7 @@ use super::storage::segments::{Readiness, Segments};
 use causet_pipeline::{Context, Inputs};
 use causet_platform::net::hosts::Hosts;
 use causet_render::live::{self, SECONDS};
-use causet_report::outcome::Report;
+use causet_report::outcome::{Answer, Report};
 use content::Drawn;
 use http_body_util::BodyExt;
 use http_body_util::channel::Channel;
@@ -27,7 +27,7 @@ use hyper::{Method, Request, Response, StatusCode};
 use jiff::Timestamp;
 use response::{html, text};
 use search::{Route, SearchPages};
-use std::collections::VecDeque;
+use std::collections::{BTreeSet, VecDeque};
 use std::net::SocketAddr;
 use std::sync::atomic::Ordering;
 use std::sync::{Arc, Mutex, MutexGuard, OnceLock, PoisonError};
@@ -71,12 +71,17 @@ fn lock<T>(mutex: &Mutex<T>) -> MutexGuard<'_, T> {
 
 /// What the checks have announced.
 #[derive(Default)]
-pub(super) struct Violations(Mutex<content::LatestViolations>);
+pub(super) struct Violations {
+    latest: Mutex<content::LatestViolations>,
+    /// All violated pairs of a property and an object.
+    standing: Mutex<BTreeSet<[String; 2]>>,
+}
 
 impl Violations {
     /// Keeps the violations and corrections of a report.
     pub(super) fn keep(&self, report: &Report) {
-        let content::LatestViolations { violations, summary } = &mut *lock(&self.0);
+        let content::LatestViolations { violations, total, summary } = &mut *lock(&self.latest);
+        let mut standing = lock(&self.standing);
         if let Some(latest) = causet_render::announced_summaries(report).last() {
             *summary = Some(latest.to_owned());
         }
@@ -85,7 +90,11 @@ impl Violations {
         for result in &report.results {
             violations.retain(|(_, known)| known.property != result.property || known.input != result.input);
             violations.push_front((now, result.clone()));
+
+            let pair = [result.property.clone(), result.input.clone()];
+            _ = if result.answer == Answer::Violated { standing.insert(pair) } else { standing.remove(&pair) };
         }
+        *total = standing.len() as u64;
         violations.truncate(VIOLATIONS);
     }
 }
@@ -204,7 +213,7 @@ impl Page {
     /// Everything else on the page.
     fn content(&self) -> Arc<str> {
         let snapshot = lock(&self.latest).clone();
-        let results = lock(&self.violations.0).clone();
+        let results = lock(&self.violations.latest).clone();
         let endpoint = self.endpoint.get().map_or("", String::as_str);
         lock(&self.drawn).content(snapshot, results, endpoint, self.context.privacy())
     }
