@@ -10,9 +10,10 @@ pub(crate) const BLOCK: usize = 256 << 10;
 
 pub(crate) struct Window<R> {
     pub(crate) source: R,
-    /// Input bytes from `offset` on; those before `at` are consumed.
-    pub(crate) bytes: Vec<u8>,
+    /// Input bytes from `offset` on, up to `end`; those before `at` are consumed. It never shrinks, so it is zeroed only once.
+    pub(crate) buffer: Vec<u8>,
     pub(crate) at: usize,
+    pub(crate) end: usize,
     offset: u64,
     pub(crate) has_ended: bool,
 }
@@ -20,12 +21,12 @@ pub(crate) struct Window<R> {
 impl<R: Read> Window<R> {
     /// Reads from `source`, which is at this offset of its input.
     pub(crate) fn new(source: R, offset: u64) -> Self {
-        Self { source, bytes: Vec::new(), at: 0, offset, has_ended: false }
+        Self { source, buffer: Vec::new(), at: 0, end: 0, offset, has_ended: false }
     }
 
     /// The bytes that were read, but not consumed.
     pub(crate) fn rest(&self) -> &[u8] {
-        &self.bytes[self.at..]
+        &self.buffer[self.at..self.end]
     }
 
     /// The offset of the rest in the input.
@@ -38,11 +39,23 @@ impl<R: Read> Window<R> {
         if self.has_ended || self.rest().len() >= most {
             return Ok(());
         }
-        self.bytes.drain(..self.at);
+        self.buffer.copy_within(self.at..self.end, 0);
         self.offset += self.at as u64;
-        self.at = 0;
-        let more = (most - self.bytes.len()).max(BLOCK) as u64;
-        self.has_ended = (self.source.by_ref().take(more).read_to_end(&mut self.bytes)? as u64) < more;
+        (self.at, self.end) = (0, self.end - self.at);
+
+        // `most` may be a damaged length, so the buffer only grows with what arrives.
+        let wanted = most.max(self.end + BLOCK);
+        while self.end < wanted && !self.has_ended {
+            let room = self.end..self.end + BLOCK;
+            if self.buffer.len() < room.end {
+                self.buffer.resize(room.end, 0);
+            }
+            match self.source.read(&mut self.buffer[room]) {
+                Ok(length) => (self.end, self.has_ended) = (self.end + length, length == 0),
+                Err(error) if error.kind() == io::ErrorKind::Interrupted => {}
+                Err(error) => return Err(error),
+            }
+        }
         Ok(())
     }
 }

@@ -71,7 +71,7 @@ impl<'s> Records<'s> {
 
     /// The text of the record that was just read; empty if it was unreadable.
     pub(crate) fn last_text(&self) -> &[u8] {
-        &self.window.bytes[self.window.at - self.last_length..self.window.at]
+        &self.window.buffer[self.window.at - self.last_length..self.window.at]
     }
 
     /// Passes the objects that `read` reads itself. It gets the text from a position on, which may be cut off, and returns the length

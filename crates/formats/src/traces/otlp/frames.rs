@@ -191,20 +191,20 @@ impl Window<&mut Source> {
         if have == HEADER
             && let Some(sequel) = self.source.plain_sequel()
         {
-            if let Some(message) = joined(&self.bytes[self.at..], sequel)? {
+            if let Some(message) = joined(&self.buffer[self.at..self.end], sequel)? {
                 return Ok(Some(self.ending(message)));
             }
             self.source.forget_sequel();
         }
         let Some(sequel) = self.source.sequel() else { return Ok(None) };
-        let message = joined(&self.bytes[self.at..], sequel)?;
+        let message = joined(&self.buffer[self.at..self.end], sequel)?;
         Ok(message.map(|message| self.ending(message)))
     }
 
     /// Consumes the rest of the file, which `bytes` completes as its last message.
     fn ending(&mut self, bytes: Vec<u8>) -> Message {
         let offset = self.offset();
-        self.at = self.bytes.len();
+        self.at = self.end;
         Message { offset, bytes, fault: None }
     }
 
