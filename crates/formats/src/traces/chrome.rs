@@ -73,6 +73,8 @@ struct Item {
     /// `None` until a slice has ended.
     end: Option<i64>,
     is_slice: bool,
+    /// The letter in `ph`.
+    phase: u8,
     /// The arguments of the event that ended it.
     last_arguments: Value,
 }
@@ -159,7 +161,16 @@ impl Timeline {
             _ => None,
         };
         let is_slice = matches!(&*phase, "X" | "B" | "b" | "S");
-        self.items.push(Item { at, event, track, start, end, is_slice, last_arguments: Value::Nil });
+        self.items.push(Item {
+            at,
+            event,
+            track,
+            start,
+            end,
+            is_slice,
+            phase: phase.as_bytes()[0],
+            last_arguments: Value::Nil,
+        });
         Ok(true)
     }
 
@@ -187,7 +198,7 @@ impl Timeline {
             if item.is_slice {
                 waiting.drain(..).for_each(|flow| around[flow] = Some(at));
                 stack.push(at);
-            } else if text(&item.event, "ph") == "f" && text(&item.event, "bp") != "e" {
+            } else if item.phase == b'f' && text(&item.event, "bp") != "e" {
                 // Such a flow ends in the next slice, which may begin with it.
                 around[at] = around[at].filter(|slice| self.items[*slice].start == item.start);
                 waiting.extend(around[at].is_none().then_some(at));
@@ -203,19 +214,19 @@ impl Timeline {
         let mut ids = vec![[Value::Nil, Value::Nil]; order.len()];
         for &at in order.iter().filter(|at| self.items[**at].is_slice) {
             let Item { event, track, start, end, .. } = &self.items[at];
-            // Files that are read together must not share ids.
-            let hash = fnv1a(format!("{track:?} {start} {end:?} {at} {}", text(event, "name")).bytes()) | 1;
-            let own = Value::str(&format!("{hash:016x}"));
-            let trace = around[at].map_or_else(|| own.clone(), |parent| ids[parent][0].clone());
-            ids[at] = recorded_ids(event).unwrap_or([trace, own]);
+            ids[at] = recorded_ids(event).unwrap_or_else(|| {
+                // Files that are read together must not share ids.
+                let hash = fnv1a(format!("{track:?} {start} {end:?} {at} {}", text(event, "name")).bytes()) | 1;
+                let own = Value::str(&format!("{hash:016x}"));
+                [around[at].map_or_else(|| own.clone(), |parent| ids[parent][0].clone()), own]
+            });
         }
         let (mut events, mut links) = (vec![Vec::new(); order.len()], vec![Vec::new(); order.len()]);
         let mut points: Vec<usize> = (0..order.len()).filter(|at| !self.items[*at].is_slice).collect();
-        points.order_by_key(|at| (self.items[*at].start, text(&self.items[*at].event, "ph") != "s"));
+        points.order_by_key(|at| (self.items[*at].start, self.items[*at].phase != b's'));
         let mut flows: BTreeMap<[String; 3], usize> = BTreeMap::new();
         for (item, slice) in points.into_iter().filter_map(|at| Some((&self.items[at], around[at]?))) {
-            let phase = text(&item.event, "ph");
-            if !matches!(&*phase, "s" | "t" | "f") {
+            if !matches!(item.phase, b's' | b't' | b'f') {
                 let parts = [
                     ("name", field(&item.event, "name").cloned()),
                     ("attributes", field(&item.event, "args").cloned()),
@@ -227,7 +238,9 @@ impl Timeline {
             let key = [text(&item.event, "cat"), text(&item.event, "name"), identity(&item.event)];
             // `convert` also draws the way from a parent.
             let is_parent = key[1] == "parent" && recorded_ids(&self.items[slice].event).is_some();
-            if let Some(from) = flows.insert(key, slice).filter(|from| phase != "s" && *from != slice && !is_parent) {
+            if let Some(from) =
+                flows.insert(key, slice).filter(|from| item.phase != b's' && *from != slice && !is_parent)
+            {
                 links[slice].push(Value::map(["traceId".into(), "spanId".into()].into_iter().zip(ids[from].clone())));
             }
         }

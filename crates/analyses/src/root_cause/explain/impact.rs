@@ -14,7 +14,7 @@ use crate::root_cause::significance::MIN_REQUESTS;
 use crate::root_cause::traffic::Traffic;
 use crate::store::{StoredSpan, Sym};
 use causet_checkers::order::Sort;
-use std::collections::{BTreeMap, BTreeSet};
+use std::collections::BTreeMap;
 
 /// Completes a suspect. `bad` are the traces of the incident that are slow or failed.
 pub(crate) fn complete(
@@ -29,11 +29,7 @@ pub(crate) fn complete(
         Change::EarlyEnd(..) | Change::Unanswered(..) | Change::Failures(..) => true,
         _ => return,
     };
-    let mut named: BTreeMap<usize, Vec<StoredSpan<'_>>> = BTreeMap::new();
-    for sighting in sightings.seen.iter().filter(|of| of.shows) {
-        named.entry(sighting.span.trace()).or_default().push(sighting.span);
-    }
-
+    let named = sightings.seen.iter().filter(|of| of.shows).map(|of| of.span.trace()).collect();
     let bad = bad.iter().filter(|bad| bad.failed == failed);
     (cause.impact, cause.waiting) = impact(calls, clue, &named, bad, &mut cause.affected);
     cause.affected.sort_unstable();
@@ -111,11 +107,10 @@ struct Explained {
 }
 
 /// The traces that a suspect explains, of the root operation with the most of them; and the services that wait for it.
-/// `named` has the spans that show its change, by trace.
 fn impact<'a>(
     calls: &Calls<'_>,
     clue: &Clue<'_>,
-    named: &BTreeMap<usize, Vec<StoredSpan<'_>>>,
+    named: &foldhash::HashSet<usize>,
     bad: impl Iterator<Item = &'a BadTrace<'a>>,
     affected: &mut Vec<u128>,
 ) -> (Option<Impact>, Vec<String>) {
@@ -139,19 +134,16 @@ fn impact<'a>(
         counted.there += ns_there;
         counted.whole += trace.parts.iter().map(|(_, ns)| ns).sum::<u64>();
         // A trace that is slow at another place of the suspect may be so by chance.
-        let Some(changed) = named.get(&trace.root.trace()) else { continue };
-        counted.is_named = true;
-        all_named += 1;
-
-        // A caller that needs only a quorum goes on without the slow call.
-        if clue.is_timing() && !are_nested(calls, there.iter().map(|(span, _)| *span), changed) {
+        if !named.contains(&trace.root.trace()) {
             continue;
         }
+        counted.is_named = true;
+        all_named += 1;
 
         // By service: its distance from the root, and the time for which it waited.
         let mut above: BTreeMap<Sym, [u64; 2]> = BTreeMap::new();
         for (span, ns) in there {
-            callers(calls, span, clue)
+            callers(calls, span, ns, clue)
                 .into_iter()
                 .for_each(|(of, depth)| above.entry(of).or_insert([depth, 0])[1] += ns);
         }
@@ -177,14 +169,6 @@ fn impact<'a>(
         waiting.into_iter().filter(|(_, [traces, _])| traces * 2 >= all_named).collect();
     waiting.order_by_number(|(_, [traces, depths])| depths * 1000 / traces);
     (impact, waiting.into_iter().map(|(service, _)| text(service)).collect())
-}
-
-/// Whether one of the parts of a path is one of some spans, or above or below one.
-fn are_nested<'a>(calls: &Calls<'_>, parts: impl Iterator<Item = StoredSpan<'a>>, spans: &[StoredSpan<'_>]) -> bool {
-    let upwards = |span: usize| calls.family.upwards(calls.store.span(span)).map(|above| above.index());
-    let spans = BTreeSet::from_iter(spans.iter().map(|span| span.index()));
-    let above = BTreeSet::from_iter(spans.iter().flat_map(|span| upwards(*span)));
-    parts.map(|part| part.index()).any(|part| above.contains(&part) || upwards(part).any(|span| spans.contains(&span)))
 }
 
 /// Whether a suspect is responsible for the time that a path spends in a span, or for its error.
@@ -216,7 +200,8 @@ fn is_at(calls: &Calls<'_>, span: StoredSpan<'_>, clue: &Clue<'_>) -> bool {
 }
 
 /// The services that wait for the suspect in a span, or fail with it, each with its least distance from the root.
-fn callers(calls: &Calls<'_>, span: StoredSpan<'_>, clue: &Clue<'_>) -> BTreeMap<Sym, u64> {
+/// `ns` is the time that the critical path spends in the span.
+fn callers(calls: &Calls<'_>, span: StoredSpan<'_>, ns: u64, clue: &Clue<'_>) -> BTreeMap<Sym, u64> {
     let path: Vec<StoredSpan<'_>> = calls.family.upwards(span).collect();
     // A caller that gives up too early is above the span, and those between them do not wait for it.
     let suspect = path.iter().position(|span| !clue.is_timing() && span.service_text() == clue.service).unwrap_or(0);
@@ -224,5 +209,14 @@ fn callers(calls: &Calls<'_>, span: StoredSpan<'_>, clue: &Clue<'_>) -> BTreeMap
     let affected = path.iter().position(|span| clue.is_timing() || span.has_failed()).unwrap_or(path.len());
 
     let above = path.iter().zip((0..path.len() as u64).rev()).skip(suspect.max(affected));
-    above.filter(|(span, _)| span.service_text() != clue.service).map(|(span, depth)| (span.service(), depth)).collect()
+    let above = above.filter(|(span, _)| span.service_text() != clue.service);
+    let outermost = BTreeMap::from_iter(above.map(|(span, depth)| (span.service(), (span, depth))));
+
+    // A caller that needs only a quorum has answered long before its slowest call ends.
+    let waits = |caller: &StoredSpan<'_>| caller.has_failed() || caller.end() == 0 || caller.duration() >= ns / 2;
+    outermost
+        .into_iter()
+        .filter(|(_, (caller, _))| waits(caller))
+        .map(|(service, (_, depth))| (service, depth))
+        .collect()
 }
