@@ -29,7 +29,12 @@ pub(crate) fn complete(
         Change::EarlyEnd(..) | Change::Unanswered(..) | Change::Failures(..) => true,
         _ => return,
     };
-    let named = sightings.seen.iter().filter(|of| of.shows).map(|of| of.span.trace()).collect();
+    let mut named: BTreeMap<usize, u64> = BTreeMap::new();
+    for sighting in sightings.seen.iter().filter(|of| of.shows) {
+        let longest = named.entry(sighting.span.trace()).or_default();
+        *longest = (*longest).max((sighting.ms.unwrap_or(0.0) * 1e6) as u64);
+    }
+
     let bad = bad.iter().filter(|bad| bad.failed == failed);
     (cause.impact, cause.waiting) = impact(calls, clue, &named, bad, &mut cause.affected);
     cause.affected.sort_unstable();
@@ -107,10 +112,11 @@ struct Explained {
 }
 
 /// The traces that a suspect explains, of the root operation with the most of them; and the services that wait for it.
+/// `named` has the traces that show its change, each with the longest time that has changed, in nanoseconds.
 fn impact<'a>(
     calls: &Calls<'_>,
     clue: &Clue<'_>,
-    named: &foldhash::HashSet<usize>,
+    named: &BTreeMap<usize, u64>,
     bad: impl Iterator<Item = &'a BadTrace<'a>>,
     affected: &mut Vec<u128>,
 ) -> (Option<Impact>, Vec<String>) {
@@ -134,16 +140,14 @@ fn impact<'a>(
         counted.there += ns_there;
         counted.whole += trace.parts.iter().map(|(_, ns)| ns).sum::<u64>();
         // A trace that is slow at another place of the suspect may be so by chance.
-        if !named.contains(&trace.root.trace()) {
-            continue;
-        }
+        let Some(&longest) = named.get(&trace.root.trace()) else { continue };
         counted.is_named = true;
         all_named += 1;
 
         // By service: its distance from the root, and the time for which it waited.
         let mut above: BTreeMap<Sym, [u64; 2]> = BTreeMap::new();
         for (span, ns) in there {
-            callers(calls, span, ns, clue)
+            callers(calls, span, longest, clue)
                 .into_iter()
                 .for_each(|(of, depth)| above.entry(of).or_insert([depth, 0])[1] += ns);
         }
@@ -200,7 +204,7 @@ fn is_at(calls: &Calls<'_>, span: StoredSpan<'_>, clue: &Clue<'_>) -> bool {
 }
 
 /// The services that wait for the suspect in a span, or fail with it, each with its least distance from the root.
-/// `ns` is the time that the critical path spends in the span.
+/// `ns` is the longest time in the trace that has changed.
 fn callers(calls: &Calls<'_>, span: StoredSpan<'_>, ns: u64, clue: &Clue<'_>) -> BTreeMap<Sym, u64> {
     let path: Vec<StoredSpan<'_>> = calls.family.upwards(span).collect();
     // A caller that gives up too early is above the span, and those between them do not wait for it.
