@@ -5,7 +5,7 @@ use crate::history::{History, Value};
 use crate::models::key_range::KeyRange;
 use crate::models::map::Test;
 use crate::models::store::{Cell, Joint, KeyOp, Op, Rule, Store};
-use crate::models::{Call, Model, Unsupported, versioned};
+use crate::models::{Call, Model, Unsupported, VersionedKv, versioned};
 
 pub(super) struct UnknownStore(pub(super) Store);
 
@@ -67,7 +67,7 @@ impl UnknownStore {
                 return after.into_iter().map(KeyState::Map).collect();
             }
             (KeyState::Versioned(state), Rule::Versioned(model)) if state.is_unseen() => {
-                return model.reveal(state, op).into_iter().map(KeyState::Versioned).collect();
+                return reveal_versioned(model, state, op).into_iter().map(KeyState::Versioned).collect();
             }
             (KeyState::Versioned(state), _) => Cell::Versioned(state.clone()),
             (KeyState::Map(_), Rule::Versioned(_)) => unreachable!("states come from the rule"),
@@ -121,6 +121,24 @@ fn reveal(model: &UnknownKey, cell: &key::Cell, op: &KeyOp) -> Vec<key::Cell> {
         }
         KeyOp::Impossible | KeyOp::AtVersion(_) | KeyOp::Versioned(_) => Vec::new(),
     }
+}
+
+/// The same for a key with versions.
+fn reveal_versioned(model: &VersionedKv, state: &versioned::State, op: &KeyOp) -> Vec<versioned::State> {
+    let op = match op {
+        KeyOp::Absent => versioned::Op::Get(Some((Value::Nil, None))),
+        KeyOp::Holds(value) => versioned::Op::Get(Some((value.clone(), None))),
+        KeyOp::Present => return vec![state.listed()],
+        KeyOp::AtVersion(version) => return Vec::from_iter(state.listed_at(version)),
+        KeyOp::Put(value) => versioned::Op::plain_change(Some(value.clone())),
+        KeyOp::Delete => versioned::Op::plain_change(None),
+        KeyOp::Versioned(op) => versioned::Op::clone(op),
+        KeyOp::Impossible | KeyOp::Map(_) => return Vec::new(),
+    };
+
+    let mut next = Vec::new();
+    model.step(state, &op, &mut next);
+    next
 }
 
 impl Model for UnknownStore {

@@ -3,8 +3,6 @@
 use super::shapes::{Condition, Op, Outcome};
 use super::{State, VersionedKv};
 use crate::history::Value;
-use crate::models::Model;
-use crate::models::store::KeyOp;
 
 /// What results have revealed about a key whose value nobody has seen.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Hash)]
@@ -20,8 +18,15 @@ impl State {
         self.unseen.is_some()
     }
 
-    fn listed(&self) -> Self {
+    /// An unseen key after a listing has shown its name.
+    pub(crate) fn listed(&self) -> Self {
         Self { unseen: self.unseen.clone().map(|unseen| Unseen { is_listed: true, ..unseen }), ..self.clone() }
+    }
+
+    /// The same with its version; `None` if it is known to have another.
+    pub(crate) fn listed_at(&self, version: &Value) -> Option<Self> {
+        let fits = !self.is_current || self.version == *version;
+        fits.then(|| Self { version: version.clone(), is_current: true, ..self.listed() })
     }
 
     pub(crate) fn unknown() -> Self {
@@ -36,29 +41,14 @@ impl State {
     }
 }
 
-impl VersionedKv {
-    /// The states of an unseen key after its part of an operation on a store.
-    pub(crate) fn reveal(&self, state: &State, part: &KeyOp) -> Vec<State> {
-        let change = |value| Op::Change { value, condition: Condition::None, outcome: Outcome::Applied(None) };
-        let op = match part {
-            KeyOp::Absent => Op::Get(Some((Value::Nil, None))),
-            KeyOp::Holds(value) => Op::Get(Some((value.clone(), None))),
-            KeyOp::Present => return vec![state.listed()],
-            KeyOp::AtVersion(version) if state.is_current && state.version != *version => return Vec::new(),
-            KeyOp::AtVersion(version) => {
-                return vec![State { version: version.clone(), is_current: true, ..state.listed() }];
-            }
-            KeyOp::Put(value) => change(Some(value.clone())),
-            KeyOp::Delete => change(None),
-            KeyOp::Versioned(op) => Op::clone(op),
-            KeyOp::Impossible | KeyOp::Map(_) => return Vec::new(),
-        };
-
-        let mut next = Vec::new();
-        self.step(state, &op, &mut next);
-        next
+impl Op {
+    /// A put, or else a deletion, that succeeded without a condition.
+    pub(crate) fn plain_change(value: Option<Value>) -> Self {
+        Self::Change { value, condition: Condition::None, outcome: Outcome::Applied(None) }
     }
+}
 
+impl VersionedKv {
     /// Only a read and a change that succeeds can tell states apart, so the absent key and the value that they name stand for all.
     pub(super) fn step_unseen(&self, state: &State, unseen: &Unseen, op: &Op, next: &mut Vec<State>) {
         let (named, version) = match op {

@@ -5,8 +5,8 @@
 
 use super::calls::{Calls, Invocation};
 use super::cells::brief;
+use super::event_names::Names;
 use super::inventory::Inventory;
-use super::jepsen_edn::Names;
 use super::kind::Kind;
 use super::suspects::Suspects;
 use crate::outcome::UnreadField;

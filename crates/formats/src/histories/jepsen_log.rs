@@ -7,8 +7,8 @@
 //! If the operations have another prefix or none, only their fields (process, type, name) tell them from the rest.
 
 use super::cells::brief;
+use super::event_names::{function_name, process_name};
 use super::events::{Event, Events};
-use super::jepsen_edn::{function_name, process_name};
 use super::kind::Kind;
 use crate::stream::at::At;
 use crate::stream::lines::{Lines, Piece, each_line};

@@ -14,6 +14,7 @@ mod columns;
 pub(super) mod csv;
 pub(super) mod dbcop;
 pub(super) mod etcd;
+mod event_names;
 mod events;
 mod evidence;
 mod flat;

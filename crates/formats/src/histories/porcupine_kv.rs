@@ -6,8 +6,9 @@
 //!
 //! [`History::initial`]: causet_checkers::history::History::initial
 
+use super::event_names::function_name;
 use super::events::Event;
-use super::jepsen_edn::{first_operation, function_name, read_operations};
+use super::jepsen_edn::{first_operation, read_operations};
 use super::kind::Kind;
 use crate::{Format, KeyMode, Reading, Source};
 use causet_checkers::history::Value;

@@ -574,6 +574,30 @@ impl<'de> Decode<'de> for AnyValue<'de> {
     }
 }
 
+/// A message that was decoded from the start of a text.
+pub(crate) struct Decoded<T> {
+    pub(crate) value: T,
+    /// What was expected of a field that was read as absent.
+    pub(crate) fault: Cell<Option<&'static str>>,
+    /// The number of bytes that the message took.
+    pub(crate) length: usize,
+}
+
+impl<T> Decoded<T> {
+    /// The message, if all of its fields were read.
+    pub(crate) fn flawless(&self) -> Result<&T, String> {
+        self.fault.get().map_or(Ok(&self.value), |expected| Err(format!("expected {expected}")))
+    }
+}
+
+impl<'de, T: Decode<'de>> Deserialize<'de> for Decoded<T> {
+    fn deserialize<D: Deserializer<'de>>(input: D) -> Result<Self, D::Error> {
+        let fault = Cell::new(None);
+        let value = T::decode(input, At::top(&fault))?;
+        Ok(Self { value, fault, length: 0 })
+    }
+}
+
 #[cfg(test)]
 mod tests {
     use super::Scalar;

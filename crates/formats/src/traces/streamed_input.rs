@@ -3,8 +3,7 @@
 //! serde reads a stream byte by byte, and copies each text. So a decoder first tries the bytes that are buffered. If its object is
 //! whole and usual, the parser gets an empty one in its place. Otherwise nothing has changed, and the parser reads it and reports any damage.
 
-use super::otlp::json_decode::Decoded;
-use crate::syntax::json::Decode;
+use crate::syntax::json::{Decode, Decoded};
 use crate::syntax::json_cursor::JsonCursor;
 use std::cell::{Cell, RefCell};
 use std::io::{self, Read};

@@ -7,14 +7,12 @@
 mod write;
 
 use super::named_ids;
-use super::otlp::json_decode::{
-    Decoded, EventFields, LinkFields, ResourceFields, ScopeFields, Sink, SpanFields, StatusFields,
-};
+use super::otlp::json_decode::{EventFields, LinkFields, ResourceFields, ScopeFields, Sink, SpanFields, StatusFields};
 use super::scalars::{base64, padded, text};
 use super::streamed::{Level, each, stream};
 use super::streamed_input::Input;
 use crate::store::ResourceId;
-use crate::syntax::json::{AnyValue, Entries, KeyValue, List, Scalar, Text, message};
+use crate::syntax::json::{AnyValue, Decoded, Entries, KeyValue, List, Scalar, Text, message};
 use crate::{Format, Reading, Source, Writes};
 use serde::de::{Deserialize, DeserializeSeed, Deserializer, IgnoredAny, MapAccess, SeqAccess, Visitor};
 use std::borrow::Cow;

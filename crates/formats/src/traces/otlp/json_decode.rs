@@ -4,11 +4,10 @@
 
 use crate::Reading;
 use crate::store::{PositionUnit, ReadPosition};
-use crate::syntax::json::Decode;
-use crate::syntax::json::{At, KeyValue, List, Scalar, Text, message};
+use crate::syntax::json::{Decode, Decoded};
+use crate::syntax::json::{KeyValue, List, Scalar, Text, message};
 use crate::traces::streamed_input::Input;
-use serde::de::{Deserialize, Deserializer, Error as _};
-use std::cell::Cell;
+use serde::de::Error as _;
 use std::fmt;
 
 /// The decoder's position: the document, and the element in it.
@@ -111,30 +110,6 @@ message! {
         links: List<LinkFields<'de>> = "links",
         dropped_links: Scalar<'de> = "droppedLinksCount" | "dropped_links_count",
         status: StatusFields<'de> = "status",
-    }
-}
-
-/// A message that was decoded from the start of a text.
-pub(crate) struct Decoded<T> {
-    pub(crate) value: T,
-    /// What was expected of a field that was read as absent.
-    pub(crate) fault: Cell<Option<&'static str>>,
-    /// The number of bytes that the message took.
-    pub(crate) length: usize,
-}
-
-impl<T> Decoded<T> {
-    /// The message, if all of its fields were read.
-    pub(super) fn flawless(&self) -> Result<&T, String> {
-        self.fault.get().map_or(Ok(&self.value), |expected| Err(format!("expected {expected}")))
-    }
-}
-
-impl<'de, T: Decode<'de>> Deserialize<'de> for Decoded<T> {
-    fn deserialize<D: Deserializer<'de>>(input: D) -> Result<Self, D::Error> {
-        let fault = Cell::new(None);
-        let value = T::decode(input, At::top(&fault))?;
-        Ok(Self { value, fault, length: 0 })
     }
 }
 

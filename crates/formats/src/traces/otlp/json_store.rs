@@ -3,12 +3,12 @@
 //! Each span goes to the direct decoder, and to serde if that declines. Resources and scopes rarely change, so they are
 //! decoded once and then recognized by their text.
 
-use super::json_decode::{Decoded, Place, Sink, leading, without_position};
+use super::json_decode::{Place, Sink, leading, without_position};
 use super::json_direct::{self, Recent};
 use super::json_walk::{Group, Item, Owner, Signal, Visitor};
 use super::{logs, logs_json};
 use crate::Reading;
-use crate::syntax::json::Decode;
+use crate::syntax::json::{Decode, Decoded};
 use causet_traces::store::{ResourceId, ScopeId, Sym};
 use memchr::memmem::Finder;
 use std::sync::LazyLock;

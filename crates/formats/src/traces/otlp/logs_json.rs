@@ -1,8 +1,8 @@
 //! OTLP's log records as JSON. Each becomes its protobuf message, so that both encodings mean the same.
 
-use super::json_decode::{Decoded, ResourceFields, ScopeFields, leading, without_position};
+use super::json_decode::{ResourceFields, ScopeFields, leading, without_position};
 use super::json_sink::{span_id, trace_id};
-use crate::syntax::json::{AnyValue, Decode, KeyValue, List, MAX_DEPTH, Scalar, Text, message};
+use crate::syntax::json::{AnyValue, Decode, Decoded, KeyValue, List, MAX_DEPTH, Scalar, Text, message};
 use crate::traces::scalars::base64;
 use crate::traces::scalars::is_none;
 use opentelemetry_proto::tonic::common::v1 as common;
