@@ -50,7 +50,13 @@ pub(in crate::cli) const ALL: [Registry; 11] = [
         pages: || {
             root_cause::RANKERS
                 .iter()
-                .chain([&root_cause::FINDING, &root_cause::PASSING, &detect::FAULTY_SERVER, &STRUCTURE_CHANGE])
+                .chain([
+                    &root_cause::FINDING,
+                    &root_cause::PASSING,
+                    &detect::FAULTY_SERVER,
+                    &detect::OUTAGE,
+                    &STRUCTURE_CHANGE,
+                ])
                 .map(|entry| page(entry, ""))
                 .collect()
         },
@@ -64,7 +70,7 @@ pub(in crate::cli) const ALL: [Registry; 11] = [
 pub(in crate::cli) fn rules() -> Vec<Entry> {
     properties()
         .chain(detect::ALL.iter().map(|detector| detector.entry))
-        .chain([root_cause::FINDING, root_cause::PASSING, detect::FAULTY_SERVER, STRUCTURE_CHANGE])
+        .chain([root_cause::FINDING, root_cause::PASSING, detect::FAULTY_SERVER, detect::OUTAGE, STRUCTURE_CHANGE])
         .collect()
 }
 

@@ -13,6 +13,11 @@ fn sentences_that_depend_on_facts() {
 }
 
 #[test]
+fn outages_from_the_spans_of_clients() {
+    run("outages");
+}
+
+#[test]
 fn queues_late_work_and_routes() {
     run("asynchronous");
 }

@@ -566,7 +566,7 @@ fn the_html_report_shows_a_linked_job_below_its_message() {
         let spans = trace["spans"].as_array().unwrap();
         let rows: Value = spans.iter().map(|span| json!([span["name"], span["depth"]])).collect();
         assert_eq!(rows, json!([["import", 0], ["publish", 1], ["process", 2], ["store", 3]]));
-        assert_eq!(trace["duration"], 5035 * MS);
+        assert_eq!([&trace["duration"], &trace["extent"]], [20 * MS, 5035 * MS]);
         assert_eq!(spans[3]["critical"], json!([[5006 * MS, 5034 * MS]]));
     }
 }

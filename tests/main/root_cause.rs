@@ -390,8 +390,12 @@ fn without_a_reference_the_change_is_found() {
             true
         })
     };
-    // At the end, at the start, and in the middle.
-    for (from, to) in [(61, 121), (1, 46), (31, 91)] {
+    // At the start, the only change is a speed-up.
+    let analysis = compared(&slow(1, 46), None);
+    assert_eq!((&analysis.root_causes[..], &*analysis.findings[0].span.service), (&[][..], "cart"));
+
+    // At the end, and in the middle.
+    for (from, to) in [(61, 121), (31, 91)] {
         let analysis = compared(&slow(from, to), None);
         assert_eq!(analysis.root_causes[0].service, "cart", "{from}..{to}: {analysis:?}");
         let compared = analysis.compared.unwrap();

@@ -45,6 +45,7 @@ use receive::body::Allowance;
 use receive::receiver::Receiver;
 use receive::refusals::Refusals;
 use receive::route::Cluster;
+use receive::server::Clients;
 use std::net::{IpAddr, SocketAddr};
 use std::path::PathBuf;
 use std::sync::{Arc, Mutex};
@@ -188,7 +189,7 @@ impl CollectOptions {
             told(report);
         });
         let receiver = Arc::new(self.receiver(counters, context, &publish, &latest)?);
-        let page = Arc::new(Page::new(&receiver, latest, violations));
+        let page = Arc::new(Page::new(&receiver, latest, violations, self.checks.clone()));
         let result = runtime.block_on(serve(&self.addresses, tls, (&receiver, &page), context, started));
         // Ends the connections that did not finish in time, and with them their share of the receiver.
         runtime.shutdown_timeout(PERIOD);
@@ -296,11 +297,11 @@ async fn serve(
     for listener in [grpc, http] {
         let receiver = Arc::clone(receiver);
         let respond = move |request, sender| Arc::clone(&receiver).respond(request, sender);
-        ports.spawn(receive::server::serve(listener, respond, common.clone(), stopped.clone()));
+        ports.spawn(receive::server::serve(listener, respond, Clients::Exporters, common.clone(), stopped.clone()));
     }
     let answering = Arc::clone(page);
     let respond = move |request, client| Arc::clone(&answering).respond(request, client);
-    ports.spawn(receive::server::serve(shown, respond, common, stopped));
+    ports.spawn(receive::server::serve(shown, respond, Clients::Browsers, common, stopped));
     let counting = Arc::clone(page);
     tokio::spawn(async move { counting.count_rates().await });
     tokio::spawn(Arc::clone(&receiver.journal).show_life());

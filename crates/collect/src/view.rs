@@ -6,7 +6,7 @@ use super::page::search::{Route, SearchPages};
 use super::receive::protocol::Body;
 use super::receive::refusals::Refusals;
 use super::receive::server;
-use causet_pipeline::{Context, Inputs};
+use causet_pipeline::{CheckOptions, Context, Inputs};
 use causet_platform::net::hosts::Hosts;
 use hyper::body::Incoming;
 use hyper::{Request, Response, StatusCode};
@@ -18,6 +18,8 @@ pub struct Viewer {
     pub inputs: Inputs,
     /// The paths of normal traces, which analyses compare with.
     pub reference: Vec<String>,
+    /// How the operations in spans are checked. Without any, as `causet check` does by default.
+    pub checks: Vec<CheckOptions>,
     /// 0 is any free port.
     pub port: u16,
     /// The memory for one request.
@@ -33,7 +35,8 @@ impl Viewer {
         started(address);
 
         let hosts = Arc::new(Hosts::new(std::iter::empty(), None)?);
-        let pages = Arc::new(SearchPages::new(self.inputs, self.reference, context.clone(), self.max_bytes));
+        let pages =
+            Arc::new(SearchPages::new(self.inputs, self.reference, self.checks, context.clone(), self.max_bytes));
         let counters = Arc::default();
         let refusals = Arc::new(Refusals::new(&counters, context));
 
@@ -42,6 +45,7 @@ impl Viewer {
         runtime.spawn(server::serve(
             listener,
             move |request, _| respond(Arc::clone(&pages), Arc::clone(&hosts), request),
+            server::Clients::Browsers,
             (counters, refusals, None),
             stopped,
         ));

@@ -221,7 +221,9 @@ fn findings(arguments: &[Node], all: &[Finding], lacks_spans: bool) -> Result<Me
             let severity = Severity::ALL.into_iter().find(|severity| severity.id() == text);
             match severity {
                 Some(severity) => Box::new(move |finding| finding.reaches(severity)),
-                None if **text == *Finding::FAULTY_SERVER => Box::new(move |finding| finding.rule == **text),
+                None if [Finding::FAULTY_SERVER, Finding::OUTAGE].contains(&&**text) => {
+                    Box::new(move |finding| finding.rule == **text)
+                }
                 None if rules.contains(&&**text) => {
                     Box::new(move |finding| finding.rule == **text && !finding.is_informational)
                 }

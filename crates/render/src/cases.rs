@@ -22,6 +22,8 @@ pub(super) struct Case<'a> {
     pub rule: &'a str,
     /// Unique within the group, and the same across runs.
     pub name: String,
+    /// The name that the configuration gives its check, if any.
+    pub check: &'a str,
     /// If the case is about some keys of a check: the name of that check, which does not depend on its verdict.
     pub part_of: Option<String>,
     pub answer: Answer,
@@ -120,6 +122,11 @@ impl Case<'_> {
             story.push_str("\n(shortened; the json report has all of it)");
         }
         story
+    }
+
+    /// The name, for formats that do not show the group beside it.
+    pub(super) fn title(&self) -> String {
+        if self.check.is_empty() { self.name.clone() } else { format!("{}: {}", self.check, self.name) }
     }
 
     /// How prominently the case is shown.
@@ -263,6 +270,7 @@ fn plain<'a>(group: &str, rule: &'a str, name: String, answer: Answer, why: Stri
         group: group.to_owned(),
         rule,
         name,
+        check: "",
         part_of: None,
         answer,
         weight: Weight::Counts,
@@ -300,6 +308,7 @@ fn of_result<'a>(report: &Report, problem: Problem<'a>, result: &'a CheckResult)
     let group = if result.check.is_empty() { &result.property } else { &result.check };
     let part = Case {
         name: name.clone(),
+        check: &result.check,
         part_of: Some(name.clone()),
         path: result.input.clone(),
         seconds: result.elapsed_ms / 1e3,

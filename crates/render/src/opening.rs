@@ -5,7 +5,7 @@
 
 use crate::numbers::{clock, counted, duration};
 use crate::outcome::{
-    Analysis, Confidence, PathStep, Report, RequestCost, RootCause, ServerFault, Severity, SlowTrace, Tables,
+    Analysis, Confidence, Finding, PathStep, Report, RequestCost, RootCause, ServerFault, Severity, SlowTrace, Tables,
     Waterfall, WaterfallRow,
 };
 
@@ -26,7 +26,7 @@ pub(crate) fn kind(analysis: &Analysis) -> Kind {
     let has_cause = analysis.root_causes.first().is_some_and(|cause| cause.confidence > Confidence::Low);
     if analysis.trace.is_some() {
         Kind::Trace
-    } else if has_cause || !analysis.server_faults().is_empty() {
+    } else if has_cause || !analysis.server_faults().is_empty() || analysis.outages().next().is_some() {
         Kind::Incident
     } else if analysis.summary.is_some_and(|summary| summary.traces == 1) {
         Kind::Trace
@@ -199,6 +199,12 @@ impl Claim {
     pub(crate) fn of_fault(fault: &ServerFault) -> Self {
         let rest = format!(", since {} (confidence {})", clock(fault.start_ns), fault.confidence.id());
         Self { subject: fault.title.clone(), rest }
+    }
+
+    pub(crate) fn of_outage(outage: &Finding) -> Self {
+        let (subject, details) = outage.title.split_once("; ").unwrap_or((&outage.title, ""));
+        let rest = format!(", from {}: {details}", clock(outage.since_ns.unwrap_or_default()));
+        Self { subject: subject.to_owned(), rest }
     }
 
     pub(crate) fn of_cause(report: &Report, cause: &RootCause) -> Self {

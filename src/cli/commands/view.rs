@@ -7,6 +7,7 @@ use crate::cli::{browser, limits};
 use causet_collect::view::Viewer;
 use causet_pipeline::Inputs;
 use causet_pipeline::explorer::check_inputs;
+use causet_pipeline::plan::Plan;
 
 #[derive(Clone, Debug, clap::Args)]
 #[command(
@@ -38,12 +39,23 @@ pub(in crate::cli) struct Arguments {
 pub(in crate::cli) fn run(args: &Arguments, global: &Global) -> Result<u8, String> {
     let served = Served::new(&args.inputs, &args.configuration)?;
     check_inputs(&Inputs { paths: [&served.inputs.paths[..], &args.reference].concat(), ..served.inputs.clone() })?;
+    // A mistake in the parts of a gate need not keep anybody from looking at traces.
+    let plan = Plan::for_command(served.configuration.clone()).inspect_err(|errors| {
+        errors.iter().for_each(|error| note(&format!("warning: the configured checks are not used: {error}")));
+    });
+    // Checks with inputs of their own are about other files, and opening a page runs no program.
+    let of_spans = plan
+        .iter()
+        .flat_map(Plan::requests)
+        .filter(|(check, options)| check.inputs.is_empty() && options.program.is_none());
+    let checks = of_spans.map(|(_, options)| options).collect();
 
     limits::serve(global, |context| {
         let context = served.context(context, global);
         let viewer = Viewer {
             inputs: served.inputs,
             reference: args.reference.clone(),
+            checks,
             port: args.port.unwrap_or(0),
             max_bytes: global.max_memory,
         };

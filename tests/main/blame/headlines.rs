@@ -281,7 +281,11 @@ fn a_headline_tells_slow_and_normal_stretches_in_their_order() {
             request.spans.iter_mut().for_each(|span| span.error = None);
             request.spans.truncate(3);
         });
-        let reason = analyzed(&data, None).analysis.root_causes.remove(0).reason;
+        let analysis = analyzed(&data, None).analysis;
+        let reason = match analysis.findings.iter().find(|finding| finding.title.starts_with("a speed-up")) {
+            Some(speed_up) if verb == "fell from" => speed_up.title.clone(),
+            _ => analysis.root_causes[0].reason.clone(),
+        };
         let said = Regex::new(sentence).unwrap().captures(&reason).expect(&reason);
         assert_eq!(&said["verb"], verb, "{changes:?}: {reason}");
 

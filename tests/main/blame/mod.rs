@@ -9,6 +9,7 @@ mod incidents;
 mod late_work;
 mod lost_spans;
 mod openings;
+mod outages;
 mod properties;
 pub mod rewrites;
 mod scopes;
@@ -456,10 +457,12 @@ fn what_is_over_is_told_as_over_and_ranks_below_errors_that_last() {
 }
 
 #[test]
-fn a_long_slow_start_fell_and_ranks_below_a_slowdown_that_lasts() {
-    let found = causes(&shop(|at| [if at < 90 { 900 } else { 20 }, if at >= 180 { 90 } else { 20 }], |_| false));
-    assert_eq!(services(&found), ["stock", "price"]);
-    assert!(found[1].reason.contains("fell from") && found[1].reason.ends_with("and is over"), "{found:?}");
+fn a_speed_up_is_no_cause_and_hides_none() {
+    let report =
+        analyzed(&shop(|at| [if at < 90 { 900 } else { 20 }, if at >= 180 { 90 } else { 20 }], |_| false), None);
+    assert_eq!(services(&report.analysis.root_causes), ["stock"]);
+    let passing = report.analysis.findings.iter().find(|finding| finding.rule == "passing-slowdown").unwrap();
+    assert!(passing.span.service == "price" && passing.title.starts_with("a speed-up"), "{passing:?}");
 }
 
 #[test]

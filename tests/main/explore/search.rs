@@ -1,7 +1,7 @@
 //! `query --traces`, `--where` in other verbs, `--trace-id -v`, `--json` and the log.
 
 use super::{SECRET, recorded, requests};
-use crate::kit::{Desk, Launch, MS, Random, Sketch, causet};
+use crate::kit::{CLIENT, Desk, Launch, MS, Random, SERVER, Sketch, causet};
 use crate::partitions::TINY;
 use causet_pipeline::{
     self as pipeline, AnalyzeOptions, Context, DiffOptions, Filter, Inputs, QueryOptions, Scale, TraceOrder,
@@ -60,6 +60,15 @@ fn a_list_is_the_beginning_of_all_matching_traces_however_they_are_read() {
             assert_eq!(report.filtered.as_ref().unwrap().rows["traces"], matching.len() as u64 - 25);
         }
     }
+}
+
+#[test]
+fn a_listed_trace_takes_as_long_as_its_waterfall() {
+    let client = Sketch::new(1, "call", 100 * MS, 112 * MS).of("web", CLIENT);
+    let desk = recorded(&[Sketch::new(2, "serve", 70 * MS, 80 * MS).below(&client).of("api", SERVER), client]);
+
+    assert_eq!(json(&desk, "query spans.jsonl --traces")["traces"][0]["duration_ns"], 12 * MS);
+    assert_eq!(json(&desk, &format!("analyze spans.jsonl --trace-id {:032x}", 1))["trace"]["duration_ns"], 12 * MS);
 }
 
 #[test]

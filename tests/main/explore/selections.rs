@@ -143,6 +143,28 @@ fn the_cause_of_a_selection_is_no_finding() {
 }
 
 #[test]
+fn the_traces_of_a_selection_decide_its_cause() {
+    let mut spans = Vec::new();
+    for id in 1..=800 {
+        // `price` is slow for one tenant, and `stock` for a few of its requests.
+        let (start, is_big) = (id * 1000 * MS, id % 4 == 0);
+        let priced = start + (if is_big { 300 } else { 10 } + id % 3) * MS;
+        let end = priced + (if id % 40 == 0 { 5000 } else { 10 } + id % 3) * MS;
+        let root = Sketch::new(id, "GET /", start, end).of("web", SERVER).with("big", is_big);
+        spans.push(Sketch::new(1000 + id, "quote", start, priced).below(&root).of("price", SERVER));
+        spans.push(Sketch::new(2000 + id, "count", priced, end).below(&root).of("stock", SERVER));
+        spans.push(root);
+    }
+
+    let desk = recorded(&spans);
+    let [by_duration, by_tenant] = [">200ms", "big=true"].map(|condition| {
+        desk.run(&format!("analyze spans.jsonl --json --where {condition}")).exits(0).json()["root_causes"].clone()
+    });
+    assert!(by_duration[0]["service"].is_string());
+    assert_eq!(by_duration, by_tenant);
+}
+
+#[test]
 fn a_selection_keeps_its_cause_in_partitions() {
     let desk = Desk::new();
     let context = Context::default();

@@ -2,7 +2,7 @@
 //! time, in `crates/collect/src/live/tests.rs`.
 
 use super::{Collector, request};
-use crate::kit::{causet, until};
+use crate::kit::{Desk, causet, until};
 use opentelemetry_proto::tonic::common::v1::{AnyValue, KeyValue, any_value};
 use opentelemetry_proto::tonic::trace::v1::TracesData;
 use prost::Message;
@@ -101,6 +101,42 @@ fn the_page_shows_what_arrives() {
     assert!(get("/metrics", host).1.contains("\ncauset_spans_total 3\n"));
     // The name of a foreign site that leads to this computer.
     assert_eq!(get("/", "host: attacker.example\r\n").0, 403);
+    collector.stop();
+}
+
+#[test]
+fn the_page_shows_the_violations_of_an_earlier_run() {
+    for (read, is_stale) in [(1, true), (2, false)] {
+        let store = Desk::new();
+        let arguments = ["--property", "linearizable", "--model", "register"];
+        let collector = Collector::start(&store, &arguments);
+        assert!(collector.send(&operations(1, &[("write", 1, 10, 20), ("write", 2, 30, 40), ("read", read, 50, 60)])));
+        collector.stop();
+
+        let collector = Collector::start(&store, &arguments);
+        let page = |path: &str| collector.get(path, "host: localhost\r\n").1;
+        until("the store is checked", || page("/").contains("1 violation") == is_stale);
+        assert_eq!(page("/analysis").contains("class=\"violated\""), is_stale);
+        collector.stop();
+    }
+}
+
+#[test]
+fn analyses_take_turns_and_have_the_warnings_of_a_search() {
+    let store = Desk::new();
+    let collector = Collector::start(&store, &[]);
+    assert!(collector.send(&request(1..=3000)));
+
+    let page = |path: &str| collector.get(path, "host: localhost\r\n").1;
+    std::thread::scope(|scope| {
+        let analyses = [(); 3].map(|()| scope.spawn(|| page("/analysis")));
+        for analysis in analyses.map(|analysis| analysis.join().unwrap()) {
+            assert!(analysis.contains("3,000") && !analysis.contains("interrupted"));
+        }
+    });
+    for path in ["/search", "/analysis"] {
+        assert!(page(&format!("{path}?where=http.rout%3Dx+or+cart")).contains("no span has"), "{path}");
+    }
     collector.stop();
 }
 

@@ -130,6 +130,12 @@ fn an_incident_is_announced_once_and_shown_for_as_long_as_it_lasts() {
 }
 
 #[test]
+fn a_speed_up_is_not_announced() {
+    let shop = Shop { requests_per_second: 4, factor: |start| if start < 40 * SECOND { 10 } else { 1 }, ..SHOP };
+    assert_eq!(shop.run(80 * SECOND, 10 * SECOND).0, []);
+}
+
+#[test]
 fn traces_that_are_cut_by_the_end_are_not_analyzed() {
     let mut live = LiveTraces::new(&CollectOptions::default(), Instant::now());
     let now = Instant::now() + CollectOptions::default().delay;

@@ -14,6 +14,7 @@ mod errors;
 mod group;
 mod instrumentation;
 mod latency;
+mod outage;
 mod pairs;
 mod servers;
 mod settings;
@@ -21,6 +22,7 @@ mod tally;
 mod unexamined;
 
 pub use consensus_terms::{CONSENSUS_TERMS, ConsensusTerm};
+pub use outage::{Availability, OUTAGE, Outage};
 pub use servers::{FAULTY_SERVER, KnownLeaders, add_server_findings, blame_servers};
 pub use settings::{Settings, Threshold, Thresholds};
 pub use tally::Tally;
@@ -202,7 +204,7 @@ pub fn server_account(store: &SpanStore, family: &Family, settings: &Settings) -
 
 /// The rules that causet.toml can configure.
 pub fn rules() -> impl Iterator<Item = &'static str> + Clone {
-    ALL.iter().map(|detector| detector.entry.id).chain([FAULTY_SERVER.id])
+    ALL.iter().map(|detector| detector.entry.id).chain([FAULTY_SERVER.id, OUTAGE.id])
 }
 
 /// Finds one kind of problem.
@@ -243,6 +245,7 @@ pub struct Tallies {
     is_cut_short: bool,
     unexamined: BTreeSet<Unexamined>,
     leaders: KnownLeaders,
+    availability: Availability,
 }
 
 impl Tallies {
@@ -255,7 +258,8 @@ impl Tallies {
                 let cluster = view
                     .is_cluster
                     .then(|| Self::of_run(view.run.as_deref(), &view.clusters, view.is_final, &view.stop));
-                Self { members: Some(members), ..cluster.unwrap_or_default() }
+                let availability = Availability::of(view.store, view.graph.family(), view.is_final);
+                Self { members: Some(members), availability, ..cluster.unwrap_or_default() }
             },
             || ALL.par_iter().map(|detector| (detector.tally)(view, &settings.of(detector))).collect(),
         );
@@ -319,6 +323,11 @@ impl Tallies {
         self.is_cut_short
     }
 
+    /// When the calls to each address succeeded.
+    pub fn availability(&self) -> &Availability {
+        &self.availability
+    }
+
     /// The servers that led in these traces.
     pub fn leaders(&self) -> &KnownLeaders {
         &self.leaders
@@ -357,6 +366,7 @@ impl Tallies {
         }
         self.divided.merge(other.divided);
         self.leaders.merge(other.leaders);
+        self.availability.merge(other.availability);
         self.servers = self.servers.take().or(other.servers);
         if self.by_detector.is_empty() {
             self.by_detector = other.by_detector;
@@ -404,6 +414,11 @@ pub fn rank(findings: &mut [Finding]) {
         let weight = origins.map_or(finding.count, |origins| origins.value as u64);
         std::cmp::Reverse((severity, weight, finding.count, caused.map(|(_, effects)| *effects)))
     });
+}
+
+/// Inserts a finding before the others of its severity.
+pub fn insert_ranked(findings: &mut Vec<Finding>, new: Finding) {
+    findings.insert(findings.iter().take_while(|other| other.severity > new.severity).count(), new);
 }
 
 /// Runs one detector on a store.

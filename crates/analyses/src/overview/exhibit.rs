@@ -214,7 +214,8 @@ impl Copier<'_> {
         ShownTrace {
             id: format!("{:032x}", store.traces()[trace]),
             start: (end >= SECOND).then_some(start / 1_000_000),
-            duration: end - start,
+            duration: super::trace_duration(store, family, trace),
+            extent: end - start,
             total: all.len() as u64,
             errors: all.iter().filter(|(span, _)| span.has_failed()).count() as u64,
             reason: "",

@@ -17,6 +17,7 @@ pub use {
     waterfall::{span_events, span_nodes},
 };
 
+use crate::calls::waiting::aligned;
 use crate::calls::{Call, Failures, Family, Gap, Operation, Sampling, ServiceCalls, ServiceGraph};
 use crate::causal::{CausalOutline, Diagnosis, ExactOrder, span_ref};
 use crate::latency::{Bottlenecks, TracePath, costliest_requests};
@@ -189,6 +190,12 @@ pub(super) fn extent<'a>(aligned: impl Iterator<Item = (StoredSpan<'a>, i64)>) -
         (start, start.saturating_add(span.duration()))
     });
     intervals.reduce(|a, b| (a.0.min(b.0), a.1.max(b.1))).unwrap_or_default()
+}
+
+/// The time from the first start to the last end of a trace, with its clocks corrected as in a waterfall.
+pub fn trace_duration(store: &SpanStore, family: &Family, trace: usize) -> u64 {
+    let (start, end) = extent(aligned(store, family, family.by_trace().of(trace as u32)).into_iter());
+    end - start
 }
 
 /// A time on a critical path.

@@ -164,9 +164,17 @@ pub(crate) enum Scarce {
 /// A slowdown that is no incident, with the time after which it was over.
 #[derive(Clone, Copy)]
 pub(crate) enum Passing {
-    WarmUp { ns: u64 },
-    NewInstances { ns: u64 },
-    Brief { ns: u64 },
+    WarmUp {
+        ns: u64,
+    },
+    NewInstances {
+        ns: u64,
+    },
+    Brief {
+        ns: u64,
+    },
+    /// It was there from the start, too long for a warm-up, so that the only change is one for the better.
+    SpeedUp,
 }
 
 impl<'a> Cause<'a> {

@@ -146,7 +146,8 @@ impl<'a> Conclusion<'a> {
 
     fn add_passing(&mut self, mut cause: Cause<'_>, passing: Passing) {
         if self.passing.iter().all(|known| known.span.service != cause.service) {
-            cause.story.trend = if matches!(passing, Passing::WarmUp { .. }) { Trend::Fell } else { Trend::Rose };
+            cause.story.trend =
+                if matches!(passing, Passing::WarmUp { .. } | Passing::SpeedUp) { Trend::Fell } else { Trend::Rose };
             self.passing.push(finding::passing(&Cause { second: None, ..cause }, passing));
         }
     }

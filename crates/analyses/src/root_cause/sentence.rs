@@ -48,6 +48,7 @@ pub(super) fn passing(cause: &Cause<'_>, passing: Passing) -> String {
         Passing::WarmUp { ns } => ("a warm-up", ns),
         Passing::NewInstances { ns } => ("a warm-up of new instances", ns),
         Passing::Brief { ns } => ("a brief slowdown", ns),
+        Passing::SpeedUp => return format!("a speed-up: {}", sentence(cause)),
     };
     format!("{what}, over after {}: {}", show_duration(ns), sentence(cause))
 }
@@ -81,7 +82,7 @@ fn told(story: &Story<'_>) -> String {
         let digits = (1.0 - before.log10().floor()).max(0.0) as usize;
         format!(", at {now:.digits$} calls per second instead of {before:.digits$}")
     });
-    [change(story)].into_iter().chain(rates).chain(story.remarks.iter().map(|each| remark(each, story))).collect()
+    [change(story)].into_iter().chain(rates).chain(story.remarks.iter().map(remark)).collect()
 }
 
 fn change(story: &Story<'_>) -> String {
@@ -221,7 +222,7 @@ fn failures(story: &Story<'_>, of: &Operation<String>, shares: [Share; 2]) -> St
 }
 
 /// With the punctuation that joins it.
-fn remark(remark: &Remark, story: &Story<'_>) -> String {
+fn remark(remark: &Remark) -> String {
     match remark {
         Remark::Error { code, message, raised_at } => {
             // The messages of gRPC begin with their code.
@@ -263,9 +264,8 @@ fn remark(remark: &Remark, story: &Story<'_>) -> String {
         }
         Remark::Grows => "; it grows steadily from the start".to_owned(),
         Remark::Over { ns, resembles_warm_up } => {
-            let what = if story.trend == Trend::Fell { "the slow period" } else { "this" };
             let like = if *resembles_warm_up { " from the start, like a warm-up," } else { "" };
-            format!("; {what} lasted {}{like} and is over", show_duration(*ns))
+            format!("; this lasted {}{like} and is over", show_duration(*ns))
         }
     }
 }

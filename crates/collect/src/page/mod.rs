@@ -3,6 +3,7 @@
 //! The page works without JavaScript; with it, the server pushes new content. It loads nothing from elsewhere.
 
 mod content;
+mod earlier;
 pub(super) mod response;
 pub(super) mod search;
 
@@ -14,11 +15,12 @@ use super::receive::protocol::Body;
 use super::receive::receiver::{Receiver, has_token};
 use super::receive::refusals::Refusals;
 use super::storage::segments::{Readiness, Segments};
-use causet_pipeline::{Context, Inputs};
+use causet_pipeline::{CheckOptions, Context, Inputs};
 use causet_platform::net::hosts::Hosts;
 use causet_render::live::{self, SECONDS};
-use causet_report::outcome::{Answer, Report};
+use causet_report::outcome::{Answer, CheckResult, Report};
 use content::Drawn;
+use earlier::EarlierRuns;
 use http_body_util::BodyExt;
 use http_body_util::channel::Channel;
 use hyper::body::{Bytes, Incoming};
@@ -62,11 +64,16 @@ pub(super) struct Page {
     /// Of the store, if there is one.
     pub readiness: Option<Readiness>,
     search: Arc<SearchPages>,
+    earlier: EarlierRuns,
     pub context: Context,
 }
 
 fn lock<T>(mutex: &Mutex<T>) -> MutexGuard<'_, T> {
     mutex.lock().unwrap_or_else(PoisonError::into_inner)
+}
+
+fn now_ns() -> u64 {
+    u64::try_from(Timestamp::now().as_nanosecond()).unwrap_or_default()
 }
 
 /// What the checks have announced.
@@ -86,21 +93,41 @@ impl Violations {
             *summary = Some(latest.to_owned());
         }
 
-        let now = u64::try_from(Timestamp::now().as_nanosecond()).unwrap_or_default();
+        let now = now_ns();
         for result in &report.results {
             violations.retain(|(_, known)| known.property != result.property || known.input != result.input);
             violations.push_front((now, result.clone()));
 
             let pair = [result.property.clone(), result.input.clone()];
-            _ = if result.answer == Answer::Violated { standing.insert(pair) } else { standing.remove(&pair) };
+            if result.answer == Answer::Violated {
+                *total += u64::from(standing.insert(pair));
+            } else {
+                *total -= u64::from(standing.remove(&pair));
+            }
         }
-        *total = standing.len() as u64;
         violations.truncate(VIOLATIONS);
+    }
+
+    /// Adds the results of earlier runs, which ended at `end_ns` and which no late span can withdraw.
+    fn keep_earlier(&self, results: impl Iterator<Item = CheckResult>, end_ns: u64) {
+        let content::LatestViolations { violations, total, .. } = &mut *lock(&self.latest);
+        for result in results {
+            let operations = result.counterexamples.iter().flat_map(|example| &example.operations);
+            let time = operations.filter_map(|operation| u64::try_from(operation.return_ns?).ok()).max();
+            *total += u64::from(result.answer == Answer::Violated);
+            violations.push_back((time.unwrap_or(end_ns), result));
+            violations.truncate(VIOLATIONS);
+        }
     }
 }
 
 impl Page {
-    pub(super) fn new(receiver: &Receiver, latest: Arc<Mutex<Snapshot>>, violations: Arc<Violations>) -> Self {
+    pub(super) fn new(
+        receiver: &Receiver,
+        latest: Arc<Mutex<Snapshot>>,
+        violations: Arc<Violations>,
+        checks: Vec<CheckOptions>,
+    ) -> Self {
         let store = Inputs::new(receiver.segments.iter().map(|segments| segments.folder.display().to_string()));
         Self {
             counters: Arc::clone(&receiver.counters),
@@ -115,7 +142,8 @@ impl Page {
             hosts: Arc::clone(&receiver.hosts),
             refusals: Arc::clone(&receiver.refusals),
             readiness: receiver.segments.as_ref().map(Segments::readiness),
-            search: Arc::new(SearchPages::new(store, Vec::new(), receiver.context.clone(), Some(SEARCH_BYTES))),
+            search: Arc::new(SearchPages::new(store, Vec::new(), checks, receiver.context.clone(), Some(SEARCH_BYTES))),
+            earlier: EarlierRuns::until(now_ns()),
             context: receiver.context.clone(),
         }
     }
@@ -212,6 +240,7 @@ impl Page {
 
     /// Everything else on the page.
     fn content(&self) -> Arc<str> {
+        self.earlier.check(&self.search, &self.violations, self.counters.spans.load(Ordering::Relaxed) > 0);
         let snapshot = lock(&self.latest).clone();
         let results = lock(&self.violations.latest).clone();
         let endpoint = self.endpoint.get().map_or("", String::as_str);

@@ -5,18 +5,22 @@ use crate::receive::protocol::Body;
 use causet_checkers::budget::Stop;
 use causet_checkers::verdict::CauseKind;
 use causet_pipeline::explorer::{Explorer, MIN_ID_DIGITS, Scope};
-use causet_pipeline::{CheckOptions, Context, Data, Inputs, TraceOrder, TraceSort};
+use causet_pipeline::{CheckOptions, Context, Data, Inputs, Moment, TraceOrder, TraceSort};
 use causet_render::search::{self, MAX_TRACES, SearchForm};
-use causet_report::outcome::ShownTrace;
+use causet_report::outcome::{Answer, CheckResult, RemarkKind, Report, ShownTrace};
 use hyper::body::Incoming;
 use hyper::{Method, Request, Response, StatusCode};
 use std::sync::Arc;
+use std::time::Duration;
 use tokio::sync::{Mutex, oneshot};
 
 const LISTED_TRACES: usize = 20;
 const LISTED_GROUPS: usize = 100;
 /// A larger input opens with a search, because its analysis would keep the user waiting.
 const MAX_OVERVIEW_SPANS: u64 = 300_000;
+
+/// Other requests wait meanwhile.
+const MAX_CHECK_TIME: Duration = Duration::from_secs(20);
 
 pub(crate) enum Route {
     Overview,
@@ -86,28 +90,70 @@ impl Parameters {
 pub(crate) struct SearchPages {
     inputs: Inputs,
     reference: Vec<String>,
+    /// Without any, the operations are checked as `causet check` does by default.
+    checks: Vec<CheckOptions>,
     context: Context,
     max_bytes: Option<u64>,
     /// Requests take turns, which bounds the memory. Each kind has its own queue, because an analysis may take minutes.
     searching: Arc<Mutex<()>>,
     analyzing: Arc<Mutex<()>>,
     fetching: Arc<Mutex<()>>,
-    /// A new analysis stops the one before it. The server does not notice that a browser has stopped waiting.
-    latest_analysis: Mutex<Stop>,
+}
+
+/// Stops the work for a request when its browser no longer waits, which drops the future of the response.
+struct StopOnDrop(Stop);
+
+impl Drop for StopOnDrop {
+    fn drop(&mut self) {
+        self.0.raise(CauseKind::Cancelled);
+    }
 }
 
 impl SearchPages {
-    pub(crate) fn new(inputs: Inputs, reference: Vec<String>, context: Context, max_bytes: Option<u64>) -> Self {
+    pub(crate) fn new(
+        inputs: Inputs,
+        reference: Vec<String>,
+        checks: Vec<CheckOptions>,
+        context: Context,
+        max_bytes: Option<u64>,
+    ) -> Self {
         Self {
             inputs,
             reference,
+            checks,
             context,
             max_bytes,
             searching: Arc::default(),
             analyzing: Arc::default(),
             fetching: Arc::default(),
-            latest_analysis: Mutex::new(Stop::new()),
         }
+    }
+
+    fn explorer(&self) -> Explorer {
+        Explorer::new(self.inputs.clone(), &self.context, self.max_bytes)
+    }
+
+    /// The reports of all checks on the spans that began before a time.
+    fn checked(&self, explorer: &Explorer, until: Option<Moment>) -> Vec<Report> {
+        let default = self.checks.is_empty().then(CheckOptions::default);
+        let check = |options: &CheckOptions| {
+            let follows_workload = self.checks.is_empty() || options.properties.is_empty();
+            let timeout = options.timeout.or(Some(MAX_CHECK_TIME));
+            let mut options = CheckOptions { follows_workload, until, timeout, ..options.clone() };
+            if options.properties.is_empty() {
+                options.properties = CheckOptions::default().properties;
+            }
+            explorer.check(&options)
+        };
+        self.checks.iter().chain(&default).map(check).collect()
+    }
+
+    /// The results of the configured checks.
+    pub(super) fn check_store(&self, until: Option<Moment>) -> Vec<CheckResult> {
+        if self.checks.is_empty() || self.inputs.paths.is_empty() {
+            return Vec::new();
+        }
+        self.checked(&self.explorer(), until).into_iter().flat_map(|report| report.results).collect()
     }
 
     pub(crate) async fn respond(
@@ -125,10 +171,7 @@ impl SearchPages {
 
         let query = request.uri().query().unwrap_or_default().to_owned();
         let queue = match route {
-            Route::Analysis => {
-                self.latest_analysis.lock().await.raise(CauseKind::Cancelled);
-                &self.analyzing
-            }
+            Route::Analysis => &self.analyzing,
             Route::Trace(_) | Route::Comparison => &self.fetching,
             Route::Overview | Route::Search | Route::Groups | Route::Attributes => &self.searching,
         };
@@ -136,15 +179,12 @@ impl SearchPages {
 
         // The blocking threads of the runtime are few, and decode the spans that arrive. If this thread fails, so does `receiver`.
         let (sender, receiver) = oneshot::channel();
+        let mut explorer = self.explorer();
+        explorer.recent = recent;
+        explorer.context = explorer.context.with_exhibits();
+        let _waiting = StopOnDrop(explorer.context.stop().clone());
         let _ = std::thread::Builder::new().stack_size(16 << 20).spawn(move || {
-            let mut explorer = Explorer::new(self.inputs.clone(), &self.context, self.max_bytes);
-            explorer.recent = recent;
-            explorer.context = explorer.context.with_exhibits();
-            if matches!(route, Route::Analysis) {
-                *self.latest_analysis.blocking_lock() = explorer.context.stop().clone();
-            }
-
-            let _ = sender.send(answer(&explorer, &self.reference, &route, &query));
+            let _ = sender.send(answer(&explorer, &self, &route, &query));
             drop(turn);
         });
         receiver.await.unwrap_or_else(|_| text(StatusCode::INTERNAL_SERVER_ERROR, "text/plain", "failed\n".to_owned()))
@@ -158,7 +198,7 @@ fn is_embedded_elsewhere(request: &Request<Incoming>) -> bool {
         && headers.get("sec-fetch-dest").is_some_and(|destination| destination != "document")
 }
 
-fn answer(explorer: &Explorer, reference: &[String], route: &Route, query: &str) -> Response<Body> {
+fn answer(explorer: &Explorer, pages: &SearchPages, route: &Route, query: &str) -> Response<Body> {
     let parameters = match Parameters::parse(query) {
         Ok(parameters) => parameters,
         // Links to a trace are passed around, and other programs append their own parameters.
@@ -174,11 +214,11 @@ fn answer(explorer: &Explorer, reference: &[String], route: &Route, query: &str)
         Route::Search | Route::Analysis if let Some(page) = typed_trace(explorer, &parameters.form.condition) => {
             Ok(page)
         }
-        Route::Overview if reference.is_empty() && explorer.estimated_spans() > MAX_OVERVIEW_SPANS => {
+        Route::Overview if pages.reference.is_empty() && explorer.estimated_spans() > MAX_OVERVIEW_SPANS => {
             results(explorer, &parameters)
         }
         Route::Search => results(explorer, &parameters),
-        Route::Overview | Route::Analysis => analysis(explorer, reference, &parameters),
+        Route::Overview | Route::Analysis => analysis(explorer, pages, &parameters),
         Route::Attributes => terms(explorer, &parameters.form),
         Route::Comparison => comparison(explorer, &parameters.trace_ids),
         Route::Trace(id) => return trace(explorer, id.as_ref().or(parameters.trace_ids.first()).map_or("", |id| id)),
@@ -223,16 +263,40 @@ fn typed_trace(explorer: &Explorer, search: &str) -> Option<String> {
     Some(search::report(&SearchForm::default(), &explorer.trace(id).ok()??))
 }
 
-fn analysis(explorer: &Explorer, reference: &[String], parameters: &Parameters) -> Result<String, String> {
+fn analysis(explorer: &Explorer, pages: &SearchPages, parameters: &Parameters) -> Result<String, String> {
     // Saved addresses have an order, although an analysis lists the most telling traces first.
     parameters.form.sort.as_deref().map(TraceSort::parse).transpose()?;
-    let mut report = explorer.analyze(&parameters.scope()?, reference)?;
+    let scope = parameters.scope()?;
+    let mut report = explorer.analyze(&scope, &pages.reference)?;
 
     let has_spans = report.inputs.iter().any(|input| input.spans > 0);
     if !has_spans && report.inputs.iter().any(|input| input.operations > 0) {
-        let request = CheckOptions { follows_workload: true, ..CheckOptions::default() };
-        let checked = causet_pipeline::check_each(&explorer.inputs, &request, &explorer.context, |_| {});
-        report = explorer.concealed(Ok(checked), &explorer.context)?;
+        report = explorer.check(&CheckOptions { follows_workload: true, ..CheckOptions::default() });
+    }
+
+    // A selection has only a part of each history.
+    let has_operations = report.analysis.summary.is_some_and(|summary| summary.operations > 0);
+    if scope.filter.is_empty()
+        && !explorer.inputs.paths.is_empty()
+        && has_spans
+        && (has_operations || !pages.checks.is_empty())
+    {
+        for mut checked in pages.checked(explorer, None) {
+            let undecided = checked.results.iter().filter(|result| result.answer == Answer::Unknown);
+            let undecided =
+                undecided.map(|result| format!("{} is undecided; `causet check` says why", result.property));
+            report.remark(
+                "operations",
+                RemarkKind::Warning,
+                undecided.chain(checked.errors.iter().map(ToString::to_string)),
+            );
+
+            checked.results.retain(|result| result.answer == Answer::Violated);
+            if !checked.results.is_empty() {
+                report.results.append(&mut checked.results);
+                report.exhibits.histories.append(&mut checked.exhibits.histories);
+            }
+        }
     }
     Ok(search::report(&parameters.form, &report))
 }

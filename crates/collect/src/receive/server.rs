@@ -29,6 +29,15 @@ const HURRIED: Duration = Duration::from_secs(2);
 /// Time for requests in progress when the collector shuts down.
 pub(crate) const DRAIN: Duration = Duration::from_secs(10);
 
+/// Who connects to a port.
+#[derive(Clone, Copy, PartialEq, Eq)]
+pub(crate) enum Clients {
+    /// They may close their side of a connection, and still wait for the response.
+    Exporters,
+    /// One that closes its side has left, so its request is dropped.
+    Browsers,
+}
+
 /// Opens a port.
 pub(crate) async fn bind(address: SocketAddr) -> Result<(TcpListener, SocketAddr), String> {
     let listener = TcpListener::bind(address).await.map_err(|error| format!("can't listen on {address}: {error}"))?;
@@ -40,6 +49,7 @@ pub(crate) async fn bind(address: SocketAddr) -> Result<(TcpListener, SocketAddr
 pub(crate) async fn serve<S, F>(
     listener: TcpListener,
     service: S,
+    clients: Clients,
     (counters, refusals, tls): (Arc<Counters>, Arc<Refusals>, Option<TlsAcceptor>),
     mut stop: watch::Receiver<()>,
 ) where
@@ -67,9 +77,9 @@ pub(crate) async fn serve<S, F>(
             let _ = stream.set_nodelay(true);
             let service = move |request| service(request, client);
             let fault = match tls {
-                None => connection(stream, service, watcher, patience).await,
+                None => connection(stream, service, clients, watcher, patience).await,
                 Some(tls) => match tokio::time::timeout(patience, tls.accept(stream)).await {
-                    Ok(Ok(stream)) => connection(stream, service, watcher, patience).await,
+                    Ok(Ok(stream)) => connection(stream, service, clients, watcher, patience).await,
                     // Probes of load balancers connect and leave; that is another kind of error.
                     Ok(Err(error)) if error.kind() == ErrorKind::InvalidData => Some(("tls", error.to_string())),
                     _ => None,
@@ -94,6 +104,7 @@ pub(crate) async fn serve<S, F>(
 async fn connection<S, F>(
     stream: impl AsyncRead + AsyncWrite + Unpin + Send + 'static,
     service: S,
+    clients: Clients,
     watcher: hyper_util::server::graceful::Watcher,
     patience: Duration,
 ) -> Option<(&'static str, String)>
@@ -102,7 +113,7 @@ where
     F: Future<Output = Response<Body>> + Send + 'static,
 {
     let mut builder = auto::Builder::new(TokioExecutor::new());
-    builder.http1().timer(TokioTimer::new()).header_read_timeout(patience).half_close(true);
+    builder.http1().timer(TokioTimer::new()).header_read_timeout(patience).half_close(clients == Clients::Exporters);
     builder
         .http2()
         .timer(TokioTimer::new())

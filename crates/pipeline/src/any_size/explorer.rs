@@ -8,13 +8,13 @@ use crate::inputs::pushdown::Catalog;
 use crate::inputs::read::{can_be_read_only_once, scan_places};
 use crate::traces::query::QueryTally;
 use crate::{
-    AnalyzeOptions, Context, Data, Filter, Inputs, Limits, QueryOptions, Scale, TraceOrder, TracePrefix, TraceSort,
-    analyze_paths, query_inputs, read, read_selected,
+    AnalyzeOptions, CheckOptions, Context, Data, Filter, Inputs, Limits, QueryOptions, Scale, TraceOrder, TracePrefix,
+    TraceSort, analyze_paths, check_each, query_inputs, read, read_selected,
 };
 use causet_formats::input;
 use causet_formats::query::split_fields;
 use causet_render::search::SearchTerms;
-use causet_report::outcome::{InputError, Report};
+use causet_report::outcome::{InputError, RemarkKind, Report};
 use causet_traces::store::Synopsis;
 use serde_json::Value;
 use std::sync::Arc;
@@ -251,7 +251,21 @@ impl Explorer {
             true => crate::analyze(self.recent(), &options, &context).map_err(String::from),
             false => analyze_paths(&self.inputs, reference, &options, &|_| {}, &context),
         };
-        self.concealed(report, &context)
+        let mut report = self.concealed(report, &context)?;
+
+        // Only a query looks at what a condition can't decide, or names in vain. An analysis keeps the traces that may match.
+        if !scope.filter.conditions.is_empty() && context.stopped().is_none() {
+            let warnings = self.search(scope, None, 1)?.remarks.into_iter().filter(|remark| remark.input == "--where");
+            let texts = warnings.map(|remark| remark.text.trim_start_matches("not counted: ").to_owned());
+            report.remark("--where", RemarkKind::Warning, texts);
+        }
+        Ok(report)
+    }
+
+    /// The verdicts on the operations in all files.
+    pub fn check(&self, options: &CheckOptions) -> Report {
+        let context = self.context.with_exhibits();
+        self.conceal(check_each(&self.inputs, options, &context, |_| {}), &context)
     }
 
     /// Groups would show a hidden value, and a series of conditions would reveal it letter by letter.
@@ -266,11 +280,13 @@ impl Explorer {
 
     /// The result of a verb that ran in `context`, as it may leave the server.
     pub fn concealed(&self, result: Result<Report, String>, context: &Context) -> Result<Report, String> {
-        let privacy = self.context.privacy();
-        let mut report = result.map_err(|message| privacy.text(&message))?;
+        Ok(self.conceal(result.map_err(|message| self.context.privacy().text(&message))?, context))
+    }
+
+    fn conceal(&self, mut report: Report, context: &Context) -> Report {
         (report.exhibits, report.glance) = context.take_exhibits();
-        privacy.conceal(&mut report);
-        Ok(report)
+        self.context.privacy().conceal(&mut report);
+        report
     }
 
     /// That something does not exist is known only if everything was read.

@@ -5,7 +5,7 @@ use super::filter::{Filter, Selection};
 use super::search::{self, predicate};
 use causet_report::outcome::Extent;
 use causet_traces::conditions::syntax::{Node, SyntaxError};
-use causet_traces::conditions::{attribute_keys, concerns_symptoms, event_attribute, keys_in, other_names};
+use causet_traces::conditions::{attribute_keys, event_attribute, keys_in, other_names};
 use causet_traces::store::SpanStore;
 use foldhash::HashSet;
 use std::sync::PoisonError;
@@ -17,11 +17,6 @@ impl Filter {
     /// If one is malformed.
     pub fn parse_conditions(&self) -> Result<Vec<Node>, String> {
         self.conditions.iter().map(|text| search::parse(text).map_err(|error| located(text, error))).collect()
-    }
-
-    /// Whether a condition selects by failure or duration.
-    pub(crate) fn concerns_symptoms(&self) -> bool {
-        self.parse_conditions().is_ok_and(|conditions| conditions.iter().any(concerns_symptoms))
     }
 
     /// The traces that meet the conditions. These also see the names as recorded, so this takes the spans before any renaming.

@@ -52,8 +52,10 @@ impl Rules for ConfiguredRules<'_> {
         let current = findings.iter().map(|finding| finding.fingerprint.clone()).collect();
         for finding in &mut *findings {
             self.inner_names.restore(finding, &current, |finding| self.is_known(finding));
-            if let Some(severity) = self.setting(&finding.rule).and_then(|setting| setting.severity) {
-                finding.severity = severity;
+            match self.setting(&finding.rule).and_then(|setting| setting.severity) {
+                Some(severity) => finding.severity = severity,
+                // Tests stop services on purpose, as they do servers.
+                None => finding.is_informational |= finding.rule == Finding::OUTAGE,
             }
         }
         detect::rank(findings);

@@ -5,6 +5,7 @@ use crate::Filter;
 use causet_analyses::compare::pace::{GeneralSlowdown, Pace};
 use causet_analyses::compare::structure::{Structure, StructureChanges};
 use causet_analyses::compare::{Calls, covered_changes};
+use causet_analyses::detect::{Availability, Outage};
 use causet_analyses::root_cause;
 use causet_report::outcome::{Analysis, Changes, Doubt, RemarkKind, Report, Severity, Tables, Unknown};
 use causet_traces::calls::Family;
@@ -29,16 +30,19 @@ pub(crate) fn compare_calls(base: &Calls, head: &Calls, policy: &Policy<'_>, ana
 pub(super) struct Profile {
     structure: Structure,
     pace: Pace,
+    pub availability: Availability,
 }
 
 impl Profile {
-    pub(super) fn new(store: &SpanStore, family: &Family) -> Self {
-        Self { structure: Structure::new(store, family), pace: Pace::new(store, family) }
+    pub(super) fn new(store: &SpanStore, family: &Family, is_whole: bool) -> Self {
+        let availability = Availability::of(store, family, is_whole);
+        Self { structure: Structure::new(store, family), pace: Pace::new(store, family), availability }
     }
 
     pub(super) fn merge(&mut self, other: Self) {
         self.structure.merge(other.structure);
         self.pace.merge(other.pace);
+        self.availability.merge(other.availability);
     }
 }
 
@@ -58,7 +62,7 @@ fn set_timing_aside(slowdown: GeneralSlowdown, changes: &mut Changes, report: &m
 }
 
 /// Turns the analysis of the head, with its root causes and changed calls, into the report of `diff`.
-pub(super) fn conclude_diff(base: &Profile, head: &Profile, filter: &Filter, report: &mut Report) {
+pub(super) fn conclude_diff(base: &Profile, head: &Profile, outages: &[Outage], filter: &Filter, report: &mut Report) {
     let Tables { distinctions, timeline, .. } = report.analysis.tables.take().unwrap_or_default();
     let mut changes = Changes { distinctions, timeline, ..report.analysis.changes.take().unwrap_or_default() };
     report.analysis.summary = None;
@@ -91,7 +95,8 @@ pub(super) fn conclude_diff(base: &Profile, head: &Profile, filter: &Filter, rep
         report.cause.get_or_insert(Unknown::new("missing-data", detail));
     }
     certain.extend(harmless);
-    report.analysis.findings.splice(..0, certain.into_iter().chain(causes));
+    let outages = outages.iter().map(|outage| outage.finding.clone());
+    report.analysis.findings.splice(..0, outages.chain(certain).chain(causes));
     report.analysis.findings.retain(|finding| filter.shows(finding));
     report.diff = Some(changes);
 

@@ -4,7 +4,7 @@ use super::Survey;
 use super::changes::{Profile, conclude_diff};
 use super::policy::{Policy, Purpose};
 use crate::Context;
-use causet_analyses::detect::{self, Tallies, Unexamined};
+use causet_analyses::detect::{self, Outage, Tallies, Unexamined};
 use causet_analyses::root_cause;
 use causet_report::outcome::{
     Analysis, Coverage, Finding, Judge, OmissionEffect, RemarkKind, Report, ServerAccount, Unknown,
@@ -105,14 +105,26 @@ impl Survey {
         // Without the messages of a cluster, nothing shows which causes are symptoms of a dead member.
         report.analysis.servers = all_servers(&self.tallies, policy);
 
-        if let Some(base) = baseline.profile.filter(|_| policy.purpose == Purpose::Diff) {
-            conclude_diff(base, &self.profile, policy.filter, report);
+        let outages = if let Some(base) = baseline.profile.filter(|_| policy.purpose == Purpose::Diff) {
+            let mut outages = self.profile.availability.outages_since(&base.availability, &report.analysis.root_causes);
+            outages.retain(|_| shows_outages(&self.tallies, policy));
+            conclude_diff(base, &self.profile, &outages, policy.filter, report);
+            outages
         } else {
             let recorded = self.as_recorded.as_ref().map(|survey| &survey.tallies);
             join_with_causes(detected(&self.tallies, recorded, baseline, policy, rules), &mut report.analysis);
             policy.filter.hide_findings(report);
+            report.analysis.outages().next().map_or_else(Vec::new, |_| self.tallies.availability().outages())
+        };
+        if policy.finds_causes {
+            outages.iter().for_each(|outage| outage.rank_in(&mut report.analysis));
         }
     }
+}
+
+/// A selection may omit the calls that succeeded, and the messages of a cluster tell more than its clients.
+fn shows_outages(tallies: &Tallies, policy: &Policy<'_>) -> bool {
+    policy.filter.conditions.is_empty() && policy.filter.trace.is_none() && tallies.servers().is_none()
 }
 
 fn all_servers(tallies: &Tallies, policy: &Policy<'_>) -> Option<ServerAccount> {
@@ -131,6 +143,11 @@ fn detected(
     if let Some(recorded) = recorded {
         rules.add_recorded(&mut findings, recorded.judge(baseline.tallies, policy.thresholds));
     }
+    if shows_outages(tallies, policy) {
+        for Outage { finding, .. } in tallies.availability().outages() {
+            detect::insert_ranked(&mut findings, finding);
+        }
+    }
     findings.retain(|finding| rules.is_enabled(&finding.rule));
     rules.adjust(&mut findings);
     findings.extend(tallies.short_faults(policy.thresholds).into_iter().filter(|short| rules.is_enabled(&short.rule)));
@@ -145,8 +162,7 @@ fn join_with_causes(mut findings: Vec<Finding>, analysis: &mut Analysis) {
     let causes = root_cause::take_findings(analysis);
     findings.append(&mut analysis.findings);
     for cause in causes.into_iter().rev() {
-        let place = findings.iter().position(|finding| finding.severity <= cause.severity).unwrap_or(findings.len());
-        findings.insert(place, cause);
+        detect::insert_ranked(&mut findings, cause);
     }
     analysis.findings = findings;
 }

@@ -114,7 +114,7 @@ impl Survey {
             survey.calls = CallTotals::of(Calls::new(store, family, |_| true));
         }
         if policy.purpose == Purpose::Diff {
-            survey.profile = Profile::new(store, family);
+            survey.profile = Profile::new(store, family, policy.scope == Scope::Whole);
         }
         survey
     }

@@ -174,8 +174,7 @@ fn analyze_renamed(
     let policy = &options.policy();
     if let Some(survey) = look(&store, part, &options, policy, context, &mut report) {
         survey.conclude(Baseline::of_tallies(options.reference.as_ref()), policy, &Unconfigured, context, &mut report);
-        report.selection_values =
-            contrast.map(|contrast| contrast.explain(&mut report.analysis, &options.filter, context));
+        report.selection_values = contrast.map(|contrast| contrast.explain(&mut report.analysis, context));
     }
 
     exhibit_races(&data.spans, &store, &report, context);

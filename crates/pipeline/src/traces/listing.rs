@@ -1,5 +1,6 @@
 //! The first traces of a search in some order. Its memory depends on the limit, and not on the input.
 
+use causet_analyses::overview::trace_duration;
 use causet_formats::query::GroupOrder;
 use causet_report::outcome::{CallChange, MatchingTrace};
 use causet_traces::calls::Family;
@@ -190,8 +191,10 @@ impl TraceList {
     }
 
     pub(crate) fn finish(self) -> Vec<MatchingTrace> {
-        let mut traces = Vec::with_capacity(self.traces.len());
-        for (rank, mut trace) in self.traces {
+        // The durations have been corrected since the traces were chosen.
+        let ranked = self.traces.into_iter().map(|(rank, trace)| (self.sort.rank(rank.trace_id, &trace), trace));
+        let mut traces = Vec::new();
+        for (rank, mut trace) in BTreeMap::from_iter(ranked) {
             trace.trace_id = format!("{:032x}", rank.trace_id);
             traces.push(trace);
         }
@@ -199,7 +202,8 @@ impl TraceList {
     }
 }
 
-/// Names traces after their root spans, or after the handlers to which these forward them.
+/// Names traces after their root spans, or after the handlers to which these forward them. Their durations become those
+/// of their waterfalls, in which clocks are corrected.
 fn name_after_roots(store: &SpanStore, mut listed: HashMap<u128, &mut MatchingTrace>) {
     let is_listed: Vec<bool> = store.traces().iter().map(|id| listed.contains_key(id)).collect();
     let store = &store.select(&store.iter().map(|span| is_listed[span.trace()]).collect::<Vec<_>>());
@@ -209,6 +213,9 @@ fn name_after_roots(store: &SpanStore, mut listed: HashMap<u128, &mut MatchingTr
         let root = spans.iter().map(|span| store.span(*span as usize)).max_by_key(|span| precedence(*span));
         let Some(handler) = root.map(|root| family.kinds(store).handler(&family, root)) else { continue };
         if let Some(trace) = listed.get_mut(&handler.trace_id()) {
+            if trace.start_ns > 0 {
+                trace.duration_ns = trace_duration(store, &family, handler.trace());
+            }
             handler.service_text().clone_into(&mut trace.service);
             handler.name_text().clone_into(&mut trace.operation);
             let work = family.works(store).label(handler);

@@ -8,6 +8,7 @@ use crate::Filter;
 use crate::survey::Purpose;
 use causet_analyses::compare::selection_values;
 use causet_analyses::root_cause::{self, Explained, Traffic};
+use causet_checkers::order::Sort;
 use causet_report::outcome::{Analysis, Confidence, RootCause, SelectionValue};
 use causet_report::statistics::mixed;
 use causet_traces::calls::Family;
@@ -28,6 +29,7 @@ const INSTANCE_KEYS: [&[&str]; 2] = [semconv::INSTANCE, semconv::HOST_NAME];
 pub(crate) struct SelectionContrast {
     causes: Analysis,
     values: Vec<SelectionValue>,
+    is_by_symptom: bool,
 }
 
 impl SelectionContrast {
@@ -50,26 +52,22 @@ impl SelectionContrast {
         root_cause::compare_with_findings(&selected, &Family::new(&selected), Some(&normal), explained, &mut causes);
         let mut values = selection_values(&both, &family, &is_selected);
         values.retain(|each| !CONNECTION_KEYS.contains(&&*each.attribute));
-        Some(Self { causes, values })
+        Some(Self { causes, values, is_by_symptom: is_by_symptom(&both, &is_selected) })
     }
 
     /// Adds the cause to the analysis of the selected traces, and returns the values.
     ///
     /// A selection such as one tenant has normal traces too, so a cause
-    /// that was found within it stays. In a selection by symptom, such a cause only tells bad traces from worse ones.
-    pub(crate) fn explain(
-        mut self,
-        analysis: &mut Analysis,
-        filter: &Filter,
-        context: &Context,
-    ) -> Vec<SelectionValue> {
+    /// that was found within it stays. In a selection by symptom, such a cause only tells bad traces from worse ones, unless it began at some time.
+    pub(crate) fn explain(mut self, analysis: &mut Analysis, context: &Context) -> Vec<SelectionValue> {
         let public = self.values.iter().filter(|each| context.privacy().is_public(&each.attribute));
         self.causes.root_causes.iter_mut().for_each(|cause| name_instance(cause, public.clone()));
 
-        let is_by_symptom = filter.concerns_symptoms();
         let has_cause = |of: &Analysis| of.root_causes.first().is_some_and(|cause| cause.confidence > Confidence::Low);
         let has_reference = analysis.compared.as_ref().is_some_and(|compared| !compared.searched);
-        if !has_reference && has_cause(&self.causes) && (is_by_symptom || !has_cause(analysis)) {
+        let has_onset = analysis.root_causes.first().is_some_and(|cause| cause.onset_ns.is_some());
+        let keeps_own = has_cause(analysis) && (has_onset || !self.is_by_symptom);
+        if !has_reference && has_cause(&self.causes) && !keeps_own {
             analysis.root_causes = self.causes.root_causes;
             analysis.affected = self.causes.affected;
             analysis.compared = self.causes.compared;
@@ -82,6 +80,22 @@ impl SelectionContrast {
 /// What an analysis compares with its reference. `diff` selects on both sides.
 pub(crate) fn explained(purpose: Purpose, filter: &Filter) -> Explained {
     if purpose == Purpose::Diff || filter.conditions.is_empty() { Explained::Input } else { Explained::Selection }
+}
+
+/// Whether the selection lacks normal traces: each of its traces has an error, or takes longer than half of the others.
+/// The traces decide this, and not the words of the condition, so that two searches for the same traces give the same cause.
+fn is_by_symptom(store: &SpanStore, is_selected: &[bool]) -> bool {
+    let mut durations = vec![0; is_selected.len()];
+    let mut has_error = vec![false; is_selected.len()];
+    for span in store.iter() {
+        durations[span.trace()] = span.duration().max(durations[span.trace()]);
+        has_error[span.trace()] |= span.has_failed();
+    }
+
+    let (selected, mut others): (Vec<usize>, Vec<usize>) = (0..is_selected.len()).partition(|at| is_selected[*at]);
+    others.order_by_number(|trace| durations[*trace]);
+    let usual = others.get(others.len() / 2).map_or(u64::MAX, |median| durations[*median]);
+    selected.into_iter().all(|trace| has_error[trace] || durations[trace] > usual)
 }
 
 fn trace_ids(store: &SpanStore, is_marked: &[bool]) -> HashSet<u128> {

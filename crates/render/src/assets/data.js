@@ -28,7 +28,7 @@ import { one } from "./dom.js";
  * @property {boolean} isMatch Whether it matches the search that the page was made for.
  */
 
-/** @typedef {{id: string, start: number | null, duration: number, total: number, errors: number, reason: string, spans: Span[], request: string[]}} Trace The request is the service and the title of the span that handles it. */
+/** @typedef {{id: string, start: number | null, duration: number, extent: number, total: number, errors: number, reason: string, spans: Span[], request: string[]}} Trace The request is the service and the title of the span that handles it. */
 /** @typedef {{column: number, row: number, traces: number, id: string}} Dot */
 /** @typedef {{lines: number, folded: number, raised: boolean}} StackPart `folded` counts frames of libraries. */
 /** @typedef {{caller: string, callee: string, calls: number, errors: number, p50: number, p99: number, change: string | null}} Call */

@@ -78,12 +78,12 @@ export class Waterfall {
     this.element = html("div", { class: "waterfall" }, this.heading(), tools, this.board, legend, html("p", { class: "dim note" }, WATERFALL_KEYS));
     this.listen();
     this.list();
-    this.view.reset(0, trace.duration);
+    this.view.reset(0, trace.extent);
     onWidth(this.axis, () => this.place());
   }
 
   heading() {
-    const { id, start, duration: whole, total, errors, spans } = this.trace;
+    const { id, start, extent: whole, total, errors, spans } = this.trace;
     /** @type {Map<string, {span: Span, time: number}>} */
     const shares = new Map();
     for (const span of spans) {
@@ -93,7 +93,9 @@ export class Waterfall {
     }
     const longest = [...shares].sort((a, b) => b[1].time - a[1].time).slice(0, 3).filter(([, { time }]) => time > whole / 20);
     const size = spans.length < total ? `showing ${count(spans.length)} of ${counted(total, "span")}` : counted(total, "span");
-    const when = start === null ? "no wall-clock times" : `${duration(whole)} · ${new Date(start).toISOString().replace("T", " ").slice(0, 23)} UTC`;
+    const [own, drawn] = [this.trace.duration, whole].map(duration);
+    const length = own === drawn ? own : `${own} (${drawn} with linked jobs)`;
+    const when = start === null ? "no wall-clock times" : `${length} · ${new Date(start).toISOString().replace("T", " ").slice(0, 23)} UTC`;
     return html("div", {}, html("h3", {}, this.trace.request.join(" ")),
       html("p", { class: "dim" }, `${when} · ${size} · `, errors > 0 && html("span", { class: "error" }, `${counted(errors, "error")} · `), html("a", { href: `#trace=${id}` }, id)),
       start !== null && longest.length > 0 && html("p", { class: "waits" }, "Waited for ", ...longest.map(([name, { span, time }]) =>
@@ -147,7 +149,7 @@ export class Waterfall {
   /** @param {Row} row */
   draw(row) {
     const { span } = row;
-    const whole = Math.max(this.trace.duration, 1);
+    const whole = Math.max(this.trace.extent, 1);
     /** @param {string} kind @param {number} from @param {number} to @param {string} [text] */
     const stretch = (kind, from, to, text) => html("i", { class: kind, style: `--a:${from / whole};--b:${to / whole}` }, text && html("span", {}, text));
     const [start, end] = [span.start ?? 0, span.duration === null ? whole : (span.start ?? 0) + span.duration];
@@ -214,7 +216,7 @@ export class Waterfall {
     const links = span.links.map(([trace, id]) => html("p", {}, html("a", { "data-trace": trace, "data-span": id }, `span ${id} of trace ${trace}`)));
     const element = html("div", { class: "detail" },
       html("p", {}, html("b", {}, `${serviceAndNode(span)} ${span.name}`), html("span", { class: "dim" }, ` ${span.kind} · span ${span.id} `),
-        span.start !== null && button("Zoom to it", () => this.view.show(span.start ?? 0, (span.start ?? 0) + (span.duration ?? this.trace.duration) * 1.15))),
+        span.start !== null && button("Zoom to it", () => this.view.show(span.start ?? 0, (span.start ?? 0) + (span.duration ?? this.trace.extent) * 1.15))),
       html("p", {}, times.filter(Boolean).join(" · ")), span.error !== null && html("p", { class: "error" }, span.error || "failed"),
       ...span.notes.map((note) => html("p", { class: "medium" }, note)), part("Logs", logs.length, true, ...logs), part("Attributes", span.attributes.length, true, terms(span.attributes)),
       part("Events", events.length, events.length <= 5, ...events), part("Links", links.length, true, ...links), part("Resource", resource.length, false, terms(resource)));

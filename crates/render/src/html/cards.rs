@@ -125,7 +125,7 @@ fn list(out: &mut String, cards: &[&Card<'_>], links: Links<'_>, most: Most) {
             "<details class=\"card {class}\" id=\"{id}\"{}><summary><h3><span class=\"{word}\">{word}</span> {}</h3>\n\
              <p>{}</p></summary>",
             if is_unfolded { " open" } else { "" },
-            name(&case.name),
+            name(&case.title()),
             prose(&case.why)
         );
         match (case.counterexample, case.race) {

@@ -161,7 +161,8 @@ fn markup(report: &Report, (all, cards): (&[Case<'_>], &[Card<'_>]), setting: &S
     if has_races_first {
         races(&mut page);
     }
-    let is_headline = cause(report).is_some_and(|cause| what_is_wrong(report, cards, setting) == Some(cause));
+    let is_headline = report.analysis.outages().next().is_none()
+        && cause(report).is_some_and(|cause| what_is_wrong(report, cards, setting) == Some(cause));
     page.part("causes", "Cause", Fold::Never, |out| cards::causes(out, report, is_headline, links));
     if let Some(account) = &report.analysis.servers {
         page.part("cluster", "Servers", Fold::Never, |out| {
@@ -306,6 +307,9 @@ fn with_properties(report: &Report) -> Option<String> {
 }
 
 fn cause(report: &Report) -> Option<String> {
+    if let Some(outage) = report.analysis.outages().next() {
+        return Some(opening::Claim::of_outage(outage).subject);
+    }
     let cause = report.analysis.root_causes.first().filter(|cause| cause.confidence > Confidence::Low)?;
     if let Some(fault) = report.analysis.fault_of(cause) {
         return Some(fault.title.clone());

@@ -71,7 +71,9 @@ fn remarks(report: &Report, kind: RemarkKind) -> impl Iterator<Item = String> {
 pub(super) fn warnings(out: &mut String, report: &Report, most: usize) {
     let of_gate = report.gate.iter().flat_map(|gate| &gate.warnings);
     let of_gate = of_gate.map(|warning| format!("{}: {}", warning.place, warning.message));
-    list(out, &of_gate.chain(remarks(report, RemarkKind::Warning)).collect::<Vec<_>>(), most);
+    let losses = report.inputs.iter().filter_map(|input| Some(format!("{}: {}", input.path, input.lost()?)));
+    let losses = losses.filter(|_| opening::is_analysis(report));
+    list(out, &of_gate.chain(remarks(report, RemarkKind::Warning)).chain(losses).collect::<Vec<_>>(), most);
 }
 
 fn list(out: &mut String, texts: &[String], most: usize) {

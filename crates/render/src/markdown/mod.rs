@@ -96,7 +96,7 @@ fn changes_that_pass(report: &Report) -> Vec<Case<'_>> {
 /// The lines with which the text report begins, if they name a cause.
 fn cause(report: &Report) -> Vec<String> {
     let mut styled = String::new();
-    if !report.analysis.root_causes.is_empty() {
+    if !report.analysis.root_causes.is_empty() || report.analysis.outages().next().is_some() {
         text::root_causes::text(&mut styled, report, &Look::default());
     }
 

@@ -25,6 +25,15 @@ const HINT: &str = "use --reference to compare with normal operation";
 /// The most likely cause and the reason, or a line that nothing changed; empty if nothing was compared.
 pub(crate) fn text(out: &mut String, report: &Report, look: &Look) {
     let analysis = &report.analysis;
+    for Claim { subject, rest } in analysis.outages().map(Claim::of_outage) {
+        headline(out, (BAD, &subject), &rest, look);
+    }
+    let is_told = |first: &RootCause| first.confidence == Confidence::Low || is_outage(analysis, first);
+    if analysis.outages().next().is_some() && analysis.root_causes.first().is_none_or(is_told) {
+        faulty_servers(out, report, look);
+        return below_faults(out, report, look);
+    }
+
     // The report opens with the cause, which is not always the fault of a server.
     let is_other_cause = |first: &RootCause| first.confidence > Confidence::Low && analysis.fault_of(first).is_none();
     let has_other_cause = analysis.compared.is_some() && analysis.root_causes.first().is_some_and(is_other_cause);
@@ -152,9 +161,15 @@ fn evidence_of(analysis: &Analysis, fault: &ServerFault) -> String {
     }
 }
 
-/// The suspects of the ranker, after the faults of servers.
+fn is_outage(analysis: &Analysis, cause: &RootCause) -> bool {
+    analysis.outages().any(|outage| cause.reports_outage(outage))
+}
+
+/// The suspects of the ranker, after outages and the faults of servers.
 fn below_faults(out: &mut String, report: &Report, look: &Look) {
-    for cause in report.analysis.root_causes.iter().filter(|cause| report.analysis.fault_of(cause).is_none()) {
+    let analysis = &report.analysis;
+    let is_of_ranker = |cause: &&RootCause| analysis.fault_of(cause).is_none() && !is_outage(analysis, cause);
+    for cause in analysis.root_causes.iter().filter(is_of_ranker) {
         let kind = match cause.confidence {
             Confidence::Low if look.verbosity < 0 => continue,
             Confidence::Low => "probably a symptom",

@@ -95,8 +95,15 @@ impl Analysis {
                 && finding.since_ns == cause.onset_ns
                 && finding.instance == cause.instance
         };
-        let position = self.findings.iter().position(|finding| finding.fingerprint == wanted);
+        let is_own = |finding: &Finding| finding.fingerprint == wanted || cause.reports_outage(finding);
+        let position = self.findings.iter().position(is_own);
         position.or_else(|| self.findings.iter().position(is_of_fault)).filter(|_| cause.confidence > Confidence::Low)
+    }
+
+    /// The findings of outages, with which a report begins.
+    #[doc(hidden)]
+    pub fn outages(&self) -> impl Iterator<Item = &Finding> {
+        self.findings.iter().filter(|finding| finding.rule == Finding::OUTAGE)
     }
 
     /// The faults of servers.

@@ -164,7 +164,10 @@ pub struct ShownTrace {
     pub id: String,
     /// Milliseconds since the Unix epoch; `None` if the trace has no wall-clock times.
     pub start: Option<u64>,
+    /// From its first start to its last end, as in lists of traces.
     pub duration: u64,
+    /// The length of its timeline, which also has linked jobs.
+    pub extent: u64,
     /// The number of spans, with those that are omitted, and of those that failed.
     pub total: u64,
     pub errors: u64,

@@ -83,6 +83,9 @@ impl Finding {
     pub const ORPHANS: &str = "orphan-spans";
     /// The rule for a fault of a server.
     pub const FAULTY_SERVER: &str = "faulty-server";
+    /// The rule for a time in which no call to a service succeeded.
+    pub const OUTAGE: &str = "outage";
+
     /// Whether it fails a job with this threshold.
     pub fn reaches(&self, limit: Severity) -> bool {
         self.severity >= limit && !self.is_informational

@@ -1,6 +1,6 @@
 //! The problems in a report as a flat list, which can be saved and compared with that of another report.
 
-use super::{Answer, ExpectationKind, FailingValues, PairOutcome, Problem, Report, Severity, Source};
+use super::{Answer, ExpectationKind, FailingValues, Finding, PairOutcome, Problem, Report, Severity, Source};
 use causet_checkers::order::Sort;
 use serde::{Deserialize, Serialize};
 use std::collections::BTreeMap;
@@ -32,6 +32,8 @@ impl Issue {
     /// `None` if a baseline can't accept the problem.
     fn of(problem: Problem<'_>) -> Option<Self> {
         let kind = match problem.source {
+            // It only sums up errors that have findings of their own.
+            Source::Finding(finding) if finding.is_informational && finding.rule == Finding::OUTAGE => return None,
             Source::Finding(_) => "finding",
             Source::Violation(..) => "violation",
             Source::Check(_) if problem.answer == Answer::Violated => "violation",

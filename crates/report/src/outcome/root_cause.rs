@@ -1,6 +1,6 @@
 //! Suspected root causes, and the traces that were compared to find them.
 
-use super::{Evidence, Quotation, SpanRef};
+use super::{Evidence, Finding, Quotation, SpanRef};
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 
@@ -145,6 +145,12 @@ impl TimeWindow {
 }
 
 impl RootCause {
+    /// Whether a finding is an outage, and this is its cause.
+    #[doc(hidden)]
+    pub fn reports_outage(&self, finding: &Finding) -> bool {
+        finding.rule == Finding::OUTAGE && finding.title == self.reason
+    }
+
     /// The fingerprint of the finding that reports it under a rule.
     #[doc(hidden)]
     pub fn fingerprint(&self, rule: &str) -> String {

@@ -173,6 +173,20 @@ impl Failures {
         self.http_codes(span).any(|code| (400..500).contains(&code))
     }
 
+    /// Whether an error shows that the server works: it has refused a request that was wrong, or that conflicted with another.
+    #[doc(hidden)]
+    pub fn is_refusal(&self, span: StoredSpan<'_>) -> bool {
+        // The classes of SQLSTATE for bad data, constraints, rollbacks and syntax.
+        let is_of_statement = |code: Any| {
+            let state = if let Any::Str(code) = code { span.store().text(code) } else { "" };
+            state.len() == 5 && ["22", "23", "40", "42"].iter().any(|class| state.starts_with(class))
+        };
+        self.is_rejection(span)
+            || self.http_codes(span).any(|code| code == 409)
+            || self.grpc_codes(span).any(|code| code > 1 && !super::is_grpc_server_error(code))
+            || self.codes.of(span, Protocol::Database).any(is_of_statement)
+    }
+
     /// Whether the error is a proper response to a wrong request, which no retry would change.
     #[doc(hidden)]
     pub fn is_rejection(&self, span: StoredSpan<'_>) -> bool {

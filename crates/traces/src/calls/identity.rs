@@ -111,7 +111,7 @@ impl Addresses {
     }
 }
 
-fn joined(host: &str, port: Option<i64>) -> String {
+pub(super) fn joined(host: &str, port: Option<i64>) -> String {
     match port {
         Some(port) if host.parse::<std::net::Ipv6Addr>().is_ok() => format!("[{host}]:{port}"),
         Some(port) if split(host).is_none() => format!("{host}:{port}"),

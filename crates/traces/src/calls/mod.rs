@@ -28,6 +28,7 @@ mod continuations;
 mod conventions;
 mod deliveries;
 mod devices;
+mod endpoint;
 mod ends;
 mod failure;
 mod family;
@@ -80,6 +81,8 @@ pub use conventions::remote_address;
 pub use deliveries::Attempt;
 #[doc(hidden)]
 pub use devices::Devices;
+#[doc(hidden)]
+pub use endpoint::Endpoint;
 pub use failure::Failures;
 #[doc(hidden)]
 pub use forest::{Entries, EntryKind, RequestForest, RequestTree, TreeOrigin};

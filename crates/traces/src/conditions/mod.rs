@@ -349,14 +349,6 @@ pub fn concerns_outcome(node: &Node) -> bool {
     calls_in(node).iter().any(|(name, _)| matches!(*name, "failed" | "status"))
 }
 
-/// Whether an expression selects by what an incident changes: the outcome, the duration or the time.
-#[doc(hidden)]
-pub fn concerns_symptoms(node: &Node) -> bool {
-    let is_symptom =
-        |name| matches!(name, "duration" | "trace.duration" | "trace.start") || ExceptionField::named(name).is_some();
-    concerns_outcome(node) || calls_in(node).into_iter().any(|(name, _)| is_symptom(name))
-}
-
 /// The attributes that an expression looks for in events too.
 #[doc(hidden)]
 pub fn event_keys_in(node: &Node) -> Vec<&'static str> {

@@ -11,7 +11,8 @@ use crate::root_cause::rules::Rule;
 const BRIEF_NS: u64 = 30_000_000_000;
 
 /// Nothing if a change is an incident.
-pub(crate) fn passing(Story { contrast, clue, .. }: &Story<'_>, course: Course) -> Option<Passing> {
+pub(crate) fn passing(story: &Story<'_>, course: Course) -> Option<Passing> {
+    let Story { contrast, clue, .. } = story;
     let shift = clue.change.shift()?;
     let is_brief = |ns: &u64| *ns <= BRIEF_NS && contrast.baseline != Baseline::Reference;
 
@@ -23,8 +24,13 @@ pub(crate) fn passing(Story { contrast, clue, .. }: &Story<'_>, course: Course) 
         return Some(Passing::NewInstances { ns });
     }
 
-    // Such bursts come now and then in most traffic, so that others may follow the one that was compared.
+    // Only a reference could say that the slow start was abnormal.
     let (now, normal) = (contrast.now.traces, contrast.normal.traces);
+    if contrast.baseline == Baseline::Period && (has_fallen(story, course) || now.end_ns <= normal.start_ns) {
+        return Some(Passing::SpeedUp);
+    }
+
+    // Such bursts come now and then in most traffic, so that others may follow the one that was compared.
     let (length, since) = (now.end_ns.saturating_sub(now.start_ns), normal.end_ns.saturating_sub(now.end_ns));
     let burst = Some(length).filter(|_| contrast.baseline == Baseline::Period && since > length);
     // A short test may show a regression in less than a second, so only a stall is excused there too.
@@ -49,9 +55,7 @@ pub(crate) fn date(cause: &mut Cause<'_>, course: Course) {
     let baseline = story.contrast.baseline;
 
     if let Some(ns) = course.lasted_ns {
-        let has_fallen = has_fallen(story, course);
-        story.trend = if has_fallen && baseline == Baseline::Period { Trend::Fell } else { Trend::Rose };
-        story.remarks.push(Remark::Over { ns, resembles_warm_up: has_fallen && ns <= BRIEF_NS });
+        story.remarks.push(Remark::Over { ns, resembles_warm_up: has_fallen(story, course) && ns <= BRIEF_NS });
         cause.onset_ns = Some(course.start_ns);
         cause.lasted_ns = Some(ns);
         return;

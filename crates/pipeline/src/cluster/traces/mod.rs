@@ -174,7 +174,7 @@ pub(super) fn analysis(
     }
     let baseline = if agreed.has_reference { Baseline::of(&normal.survey) } else { Baseline::default() };
     suspect.survey.conclude(baseline, policy, &Unconfigured, context, &mut report);
-    report.selection_values = contrast.map(|contrast| contrast.explain(&mut report.analysis, &job.filter, context));
+    report.selection_values = contrast.map(|contrast| contrast.explain(&mut report.analysis, context));
     Ok(report)
 }
 
