@@ -18,7 +18,7 @@ export function history({ operations, keys, clients, stale = true }) {
     const [call, end] = [-1, 1].map((side) => Math.round(now + side * (0.1 + random() * (clients / 2 - 0.2)) * 1e6));
     const key = `k${Math.floor(random() * keys)}`;
     const values = (written[key] ??= []);
-    const common = { process: `c${names[at % clients]}`, key, call, return: end, status: "ok" };
+    const common = { process: `c${names[at % clients]}`, key, call, return: end, status: "ok", time_unit: "ns" };
     if (stale && at === Math.floor(operations * 0.7)) return { ...common, f: "get", output: values.at(-4) };
     if (random() < 0.5) return { ...common, f: "get", output: values.at(-1) ?? null };
     if (at % 97 === 50) return { ...common, f: "put", input: at, status: "fail" };

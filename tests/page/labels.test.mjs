@@ -25,7 +25,7 @@ async function visit(address, width, act) {
 
 /** @param {string} process @param {"read" | "write"} f @param {unknown} value @param {number} call @param {number} [end] */
 const operation = (process, f, value, call, end) =>
-  ({ process, f, [f === "read" ? "output" : "input"]: value, call, return: end, status: end === undefined ? "info" : "ok" });
+  ({ process, f, [f === "read" ? "output" : "input"]: value, call, return: end, status: end === undefined ? "info" : "ok", time_unit: "ns" });
 
 /** @param {number} length The duration of each. */
 const writes = (length) => Array.from({ length: 200 }, (_, at) => operation("a", "write", 7 ** (at % 12), 10 * at + 10, 10 * at + 10 + length));
@@ -40,12 +40,14 @@ async function assertLegible(page) {
   }
 }
 
+// Without a read, a history tests nothing.
+const lastRead = operation("a", "read", 7 ** (199 % 12), 2010, 2011);
 const VALID = {
   "one key": check(history({ operations: 600, keys: 1, clients: 5, stale: false }), "kv"),
   "several keys": check(history({ operations: 600, keys: 4, clients: 5, stale: false }), "kv"),
   "40 clients": check(history({ operations: 600, keys: 20, clients: 40, stale: false }), "kv"),
-  "short, long and pending operations": check([operation("b", "write", 0, 0, 1e9), operation("c", "write", 2, 1), ...writes(1)]),
-  "instantaneous operations": check(writes(0)),
+  "short, long and pending operations": check([operation("b", "write", 0, 0, 1e9), operation("c", "write", 2, 1), ...writes(1), lastRead]),
+  "instantaneous operations": check([...writes(0), lastRead]),
 };
 for (const [name, address] of Object.entries(VALID)) {
   test(`a valid history opens with labels and linearization points: ${name}`, async () => {

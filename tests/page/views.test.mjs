@@ -330,7 +330,7 @@ scenario("dots stand out from the paper in both themes", report(["analyze", "tes
   }
 });
 
-const crowded = [["write", 1, 0, 300], ["read", 22222222, 301, 305], ["write", 3, 306, 600]].map(([f, value, call, end]) => ({ process: "p", f, [f === "read" ? "output" : "input"]: value, call, return: end, status: "ok" }));
+const crowded = [["write", 1, 0, 300], ["read", 22222222, 301, 305], ["write", 3, 306, 600]].map(([f, value, call, end]) => ({ process: "p", f, [f === "read" ? "output" : "input"]: value, call, return: end, status: "ok", time_unit: "ns" }));
 scenario("the label of a counterexample covers no other operation", report(["check", input("crowded.jsonl", crowded), "--model", "register"]), async (page) => {
   await press(page, "Real time");
   await press(page, "Whole");

@@ -6,7 +6,7 @@ use crate::{Context, read_bytes};
 use causet_analyses::overview::{self, Choice};
 use causet_checkers::budget::Budget;
 use causet_checkers::explain::words;
-use causet_checkers::history::{History, OPEN, Status, Value};
+use causet_checkers::history::{History, OPEN, Status, Unstated, Value};
 use causet_checkers::isolation::transaction_words;
 use causet_checkers::order::Sort;
 use causet_checkers::{Prepared, Query, prepare};
@@ -133,6 +133,9 @@ impl Context {
         let data = written.map(|()| read_bytes("history.jsonl", &bytes, &Self::default())).unwrap_or_default();
 
         for (_, history) in data.histories {
+            // On disk, the folder of the run says that these are nanoseconds.
+            let unstated = Unstated { time_unit: false, ..history.unstated() };
+            let history = history.with_unstated(unstated);
             let model = results.iter().find(|result| result.property == LINEARIZABLE).map(|result| &*result.model);
             let query = Query { model, ..Query::default() };
             self.exhibit_history(
