@@ -219,3 +219,10 @@ fn open_hands_the_page_to_a_browser() {
     let notes = run("no-such-browser", &[]).exits(1).stderr;
     assert!(notes.starts_with("warning: can't open causet-report.html: no-such-browser: "), "{notes}");
 }
+
+#[test]
+fn the_card_of_a_check_has_its_name() {
+    crate::kit::run("gate --config testdata/gate/violated.toml --report html")
+        .exits(1)
+        .says("violated</span> register: ");
+}
