@@ -238,13 +238,18 @@ impl<'a> Growth<'a> {
             return self.place_below(job, sender);
         }
 
+        // If it links to its missing parent, it was sent from somewhere in its own trace.
+        let has_lost_parent = self.family.parent(job.index()).is_none()
+            && job.links().any(|link| (link.trace_id, link.span_id) == (job.trace_id(), job.parent()));
+
         let is_in_circle = sources.is_empty() && lost.count() == 0;
         let tree = self.new_tree(job, if is_in_circle { TreeOrigin::Request } else { TreeOrigin::Messages });
         let is_below_stray = sources.iter().any(|source| self.trees[*source as usize].is_stray);
         let new = &mut self.trees[tree as usize];
         new.messages = u32::try_from(messages + lost.count()).unwrap_or(u32::MAX);
         new.has_unrecorded_sender = lost.to_missing_spans > 0;
-        new.is_stray = is_below_stray || has_ambiguous_sender || lost.dropped + lost.without_context > 0;
+        new.is_stray =
+            is_below_stray || has_lost_parent || has_ambiguous_sender || lost.dropped + lost.without_context > 0;
         self.sources.extend(sources.into_iter().map(|source| (tree, source)));
         self.settle(job, tree);
     }
