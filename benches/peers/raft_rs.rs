@@ -216,7 +216,7 @@ impl Server {
             request => {
                 let limits = (true, self.option("most-uncommitted") as usize);
                 let Some(command) = self.proposals.admit(&self.store, waiting, request, limits, out) else { return };
-                let data = postcard::to_allocvec(&command).expect("a command can be encoded");
+                let data = postcard::to_vec(&command).expect("a command can be encoded");
                 if self.node.propose(Vec::new(), data).is_err() {
                     return answer(waiting, Outcome::Busy, out);
                 }
@@ -355,7 +355,7 @@ impl Server {
         if index < raft.store().snapshot.get_metadata().index + self.option("snapshot-after") {
             return;
         }
-        let data = postcard::to_allocvec(&self.store).expect("the store can be encoded").into();
+        let data = postcard::to_vec(&self.store).expect("the store can be encoded").into();
         let mut snapshot = Snapshot { data, ..Snapshot::default() };
         let about = snapshot.mut_metadata();
         (about.index, about.term) = (index, raft.raft_log.term(index).expect("an applied entry has a term"));

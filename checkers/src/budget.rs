@@ -33,7 +33,7 @@ impl Stop {
             _ => 3,
         };
         let raise = |old: u64| (old == 0 || old >= COUNTDOWN).then_some(code);
-        let _ = self.0.fetch_update(Ordering::Relaxed, Ordering::Relaxed, raise);
+        let _ = self.0.try_update(Ordering::Relaxed, Ordering::Relaxed, raise);
     }
 
     /// The cause, if the flag was raised.
@@ -50,7 +50,7 @@ impl Stop {
     #[cold]
     fn count_down(&self) -> Option<CauseKind> {
         let lower = |old: u64| (old > COUNTDOWN).then(|| old - 1);
-        self.0.fetch_update(Ordering::Relaxed, Ordering::Relaxed, lower).err()?;
+        self.0.try_update(Ordering::Relaxed, Ordering::Relaxed, lower).err()?;
         self.raise(CauseKind::Timeout);
         self.raised()
     }

@@ -111,7 +111,8 @@ fn record(functions: &[&str], seed: u64) -> Vec<Row> {
     let mut state = State::new();
     let mut rows: Vec<Row> = timed.into_iter().map(|(_, row)| row).collect();
     for row in &mut rows {
-        row.output = Some(row.apply(&mut state)).filter(|_| row.ret.is_some()).unwrap_or_default();
+        let output = row.apply(&mut state);
+        row.output = if row.ret.is_some() { output } else { Default::default() };
     }
 
     // By return, by client, or shuffled.

@@ -186,7 +186,7 @@ impl<'h> Table<'h> {
         if self.predicates.len().saturating_mul(self.keys.len()) > MAX_STEPS {
             return Err(too_large());
         }
-        let stated = |key: usize| Some(self.initial[key]).filter(|_| self.is_stated);
+        let stated = |key: usize| self.is_stated.then_some(self.initial[key]);
         let mut keys: Vec<(Value, Option<u32>)> =
             (0..self.keys.len()).map(|key| (self.keys[key].clone(), stated(key))).collect();
         // By key: its derived keys, each with the predicate.

@@ -149,9 +149,7 @@ impl<'t, 'h> Narrator<'t, 'h> {
         let (key, value) = (&self.made.keys[found.key as usize], self.made.value(found.value));
         // A key that stands for a predicate has null in place of what was written.
         let is_derived = self.made.history.steps().is_lowered && value.is_nil() && found.writer != NONE;
-        let operation = Some(found.writer)
-            .filter(|_| is_derived)
-            .map(|it| self.made.history.operation(self.made.span(it).operation));
+        let operation = is_derived.then(|| self.made.history.operation(self.made.span(found.writer).operation));
         let mut writes = operation.and_then(steps).into_iter().flatten().filter_map(parts);
         let written =
             writes.rfind(|step| step.0 == Action::Write && step.1 == key.name).filter(|_| !found.intermediate);

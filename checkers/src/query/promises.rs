@@ -209,7 +209,7 @@ impl<'a> PromisedHistory<'a> {
     /// False if the model is unknown, which is safe: a pending read explains nothing, and violates nothing.
     fn only_reads(&self, index: usize, model: Option<&str>) -> bool {
         let operation = self.history.operation(index as u32);
-        let output = Some(&operation.output).filter(|_| operation.status == Status::Ok);
+        let output = (operation.status == Status::Ok).then_some(&operation.output);
         let call = Call { function: self.history.function(index), input: &operation.input, output, process: 0 };
         model.or(self.model).and_then(models::find).is_some_and(|model| model.only_reads(&call))
     }

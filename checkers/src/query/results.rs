@@ -244,7 +244,7 @@ impl<'a> Inquiry<'a> {
             self.try_option(first, "that is the previous value", (DELETES, &["previous"], "ignored"));
         }
         let is_tried = self.found.trial.as_ref().is_some_and(|trial| trial.model == "versioned-kv");
-        Some(first).filter(|_| !is_previous && !is_tried)
+        (!is_previous && !is_tried).then_some(first)
     }
 
     /// Doubts the verdict unless the results of an operation's function only ever acknowledge it.

@@ -84,8 +84,8 @@ fn event(object: &Object) -> Option<JournalEvent> {
     let is_send = matches!(&**kind, "send" | "recv").then(|| &**kind == "send")?;
     let (message, from, to) = (*message, from.clone(), to.clone());
     let mut event = JournalEvent { order, time_ns, is_send, message, from, to, ..JournalEvent::default() };
-    for field in body.items().chunks_exact(2).take(64) {
-        match (&field[0], &field[1]) {
+    for [name, value] in body.items().as_chunks().0.iter().take(64) {
+        match (name, value) {
             (Text(name), Text(kind)) if &**name == "type" => event.kind = kind.clone(),
             (Text(name), Int(number)) if &**name == "msg_id" => event.number = Some(*number),
             (Text(name), Int(number)) if &**name == "in_reply_to" => event.in_reply_to = Some(*number),
@@ -104,18 +104,15 @@ fn event(object: &Object) -> Option<JournalEvent> {
 fn json(object: &Object, room: &mut usize) -> Option<Json> {
     let size = if let Object::Text(text) = object { 1 + text.len() / 8 } else { 1 };
     *room = room.checked_sub(size)?;
-    let field = |pair: &[Object]| {
-        let name = json(&pair[0], room)?;
-        Some((
-            name.as_str().map_or_else(|| name.as_i64().unwrap_or(0).to_string(), str::to_owned),
-            json(&pair[1], room)?,
-        ))
+    let field = |[name, value]: &[Object; 2]| {
+        let name = json(name, room)?;
+        Some((name.as_str().map_or_else(|| name.as_i64().unwrap_or(0).to_string(), str::to_owned), json(value, room)?))
     };
     Some(match object {
         Object::Other => Json::Null,
         Object::Int(number) => Json::from(*number),
         Object::Text(text) => Json::from(&**text),
-        Object::Map(_) => Json::Object(object.items().chunks_exact(2).map(field).collect::<Option<_>>()?),
+        Object::Map(_) => Json::Object(object.items().as_chunks().0.iter().map(field).collect::<Option<_>>()?),
         _ => Json::Array(object.items().iter().map(|item| json(item, room)).collect::<Option<_>>()?),
     })
 }

@@ -156,7 +156,7 @@ fn results(report: &Report) -> Option<String> {
     let number = |wanted| answers.iter().filter(|answer| **answer == wanted).count() as u64;
     let all = counted(answers.len() as u64, "result");
     let mut kinds = [Answer::Error, Answer::Violated, Answer::Unknown, Answer::Empty].into_iter();
-    let Some(worst) = kinds.find(|kind| number(*kind) > 0) else { return Some(all).filter(|_| answers.len() > 1) };
+    let Some(worst) = kinds.find(|kind| number(*kind) > 0) else { return (answers.len() > 1).then_some(all) };
     let others = kinds.filter(|kind| number(*kind) > 0).map(|kind| format!(", {} {}", count(number(kind)), kind.id()));
     (answers.len() > 1).then(|| format!("{} of {all}{}", count(number(worst)), others.collect::<String>()))
 }

@@ -137,7 +137,7 @@ pub fn not_zero<const BYTES: usize>(id: [u8; BYTES]) -> Result<[u8; BYTES], Malf
 const DIGITS: &[u8; 16] = b"0123456789abcdef";
 
 fn put(text: &mut [u8], bytes: &[u8]) {
-    for (pair, byte) in text.chunks_exact_mut(2).zip(bytes) {
+    for (pair, byte) in text.as_chunks_mut::<2>().0.iter_mut().zip(bytes) {
         pair[0] = DIGITS[usize::from(byte >> 4)];
         pair[1] = DIGITS[usize::from(byte & 15)];
     }

@@ -63,7 +63,7 @@ fn without_value<'c>(clues: &'c Clues<'c>, answering: Party) -> Option<Ending<'c
     let (anomaly, execution) = (&clues.anomaly, clues.execution);
     let alone = |place, node, confidence| Some(Ending { place, node, confidence, write: None });
     if anomaly.is_wrong_alone {
-        return alone(Place::Held, Some(answering).filter(|_| clues.wrong.is_local()), Medium);
+        return alone(Place::Held, clues.wrong.is_local().then_some(answering), Medium);
     }
     if anomaly.is_transactional {
         let torn = at(clues, Place::Torn, None, Low);
@@ -175,7 +175,7 @@ impl<'c> Way<'c> {
         if had || !asked.is_empty() && clues.trail.as_ref().is_some_and(|trail| trail.has_disks()) {
             return Some(self.at(
                 Place::Held,
-                Some(self.answering).filter(|_| asked.is_empty() && clues.trail.is_some()),
+                (asked.is_empty() && clues.trail.is_some()).then_some(self.answering),
                 Medium,
             ));
         }

@@ -236,7 +236,7 @@ impl<'h> Writers<'h> {
                 let made = self.made_by((*self.by_value.get(&(one.object, value.clone()))?)?);
                 made.into_iter().find(|written| (&written.object, &written.value) == (one.object, value))
             };
-            Some([written(a)?, written(b)?]).filter(|_| one.values.contains(b) || other.values.contains(a))
+            (one.values.contains(b) || other.values.contains(a)).then_some([written(a)?, written(b)?])
         })
     }
 

@@ -25,7 +25,6 @@ pub(in crate::cli) enum What {
     Rca {
         /// Directory with cases.json, labels.json and the trace files that they refer to
         #[arg(value_name = "DIR")]
-        #[arg(value_name = "DIR")]
         folder: PathBuf,
         /// Also list the incidents in which the faulty service is not ranked first
         #[arg(long)]

@@ -247,7 +247,12 @@ impl Server {
     pub(super) fn with_tls(kind: Kind, handler: impl Fn(&Request) -> Response + Send + Sync + 'static) -> Self {
         let chain = vec![CertificateDer::from_pem_file("testdata/tls/server.pem").unwrap()];
         let key = PrivateKeyDer::from_pem_file("testdata/tls/server.key").unwrap();
-        let tls = ServerConfig::builder().with_no_client_auth().with_single_cert(chain, key).unwrap();
+        let tls = ServerConfig::builder_with_provider(causet_platform::net::tls::provider())
+            .with_safe_default_protocol_versions()
+            .unwrap()
+            .with_no_client_auth()
+            .with_single_cert(chain, key)
+            .unwrap();
         Self::listen(kind, Arc::new(handler), Some(Arc::new(tls)))
     }
 

@@ -177,10 +177,10 @@ impl Run {
 fn styled(span: Span, instruction: Instruction, transaction: Option<u64>, style: Style) -> Option<Span> {
     match style {
         Style::Node => Some(span.with("db.postgresql.values", "[]")),
-        Style::Python => Some(span).filter(|_| !matches!(instruction, Begin | Commit | Rollback)),
+        Style::Python => (!matches!(instruction, Begin | Commit | Rollback)).then_some(span),
         Style::SetupLine => {
             let id = transaction.map_or("autocommit".to_owned(), |id| id.to_string());
-            Some(span.with("causet.db.transaction", &id)).filter(|_| instruction != Begin)
+            (instruction != Begin).then_some(span.with("causet.db.transaction", &id))
         }
     }
 }

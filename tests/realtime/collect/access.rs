@@ -18,7 +18,10 @@ pub(super) async fn send_encrypted(address: &str, has_certificate: bool) -> Resu
     let read = |name: &str| format!("testdata/tls/{name}");
     let mut issuers = RootCertStore::empty();
     issuers.add(CertificateDer::from_pem_file(read("issuer.pem")).unwrap()).unwrap();
-    let builder = ClientConfig::builder().with_root_certificates(issuers);
+    let builder = ClientConfig::builder_with_provider(causet_platform::net::tls::provider())
+        .with_safe_default_protocol_versions()
+        .unwrap()
+        .with_root_certificates(issuers);
     let config = if has_certificate {
         let certificate = CertificateDer::from_pem_file(read("client.pem")).unwrap();
         let key = PrivateKeyDer::from_pem_file(read("client.key")).unwrap();

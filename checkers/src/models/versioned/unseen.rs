@@ -82,7 +82,7 @@ impl VersionedKv {
             };
             unseen.refused.iter().all(|condition| is_open(condition) || self.meeting(start, condition).is_none())
         };
-        let starts = [Some(absent).filter(|_| !unseen.is_listed), Some(present).filter(|_| named != Some(&Value::Nil))];
+        let starts = [(!unseen.is_listed).then_some(absent), (named != Some(&Value::Nil)).then_some(present)];
         // Without a condition, a change of the absent key allows all that it allows after a value. One state is then enough,
         // which keeps a change of many keys from multiplying them.
         let is_plain = matches!(op, Op::Change { condition: Condition::None, outcome: Outcome::Applied(_), .. });

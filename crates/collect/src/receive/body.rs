@@ -88,7 +88,7 @@ impl Held {
         let (before, after) = (self.bytes, bytes as u64);
         let limit = if after > before { self.allowance.limit_for(after)? } else { u64::MAX };
         let change = |used: u64| Some(used - before + after).filter(|used| *used <= limit);
-        let changed = self.allowance.used.fetch_update(Ordering::Relaxed, Ordering::Relaxed, change);
+        let changed = self.allowance.used.try_update(Ordering::Relaxed, Ordering::Relaxed, change);
         changed.map_err(|_| Refusal::Busy.because("too much data is being processed; try again later"))?;
         self.bytes = after;
         Ok(())

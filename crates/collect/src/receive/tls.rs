@@ -1,6 +1,6 @@
 //! TLS for every port, with client certificates if asked for, and for the connections to other instances.
 
-use causet_platform::net::tls::{Trust, chain, trusting};
+use causet_platform::net::tls::{Trust, chain, provider, trusting};
 use std::path::{Path, PathBuf};
 use std::sync::Arc;
 use tokio_rustls::rustls::pki_types::pem::PemObject;
@@ -24,11 +24,12 @@ pub struct TlsOptions {
 pub(crate) fn acceptor(options: &TlsOptions) -> Result<TlsAcceptor, String> {
     let certificates = certificates(&options.certificate)?;
     let key = PrivateKeyDer::from_pem_file(&options.key).map_err(|error| wrong(&options.key, &error))?;
-    let builder = ServerConfig::builder();
+    let builder = ServerConfig::builder_with_provider(provider()).with_safe_default_protocol_versions();
+    let builder = builder.expect("ring supports the default versions of TLS");
     let builder = match &options.clients {
         None => builder.with_no_client_auth(),
         Some(path) => {
-            let verifier = WebPkiClientVerifier::builder(issuers(path)?).build();
+            let verifier = WebPkiClientVerifier::builder_with_provider(issuers(path)?, provider()).build();
             builder.with_client_cert_verifier(verifier.map_err(|error| wrong(path, &error))?)
         }
     };

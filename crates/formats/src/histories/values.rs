@@ -175,7 +175,8 @@ fn forget_zeros(function: &str, [own_input, own_output]: [Option<&Shape>; 2], fi
         fields.value.take_if(|value| is_call && is_zero(value));
     }
     let (unset, is_own) = if is_read { (&mut fields.input, own_input) } else { (&mut fields.output, own_output) };
-    let event = Some(&mut fields.value).filter(|_| if is_read { is_call } else { is_return });
+    let has_unset_value = if is_read { is_call } else { is_return };
+    let event = has_unset_value.then_some(&mut fields.value);
     let is_unset = is_own.is_none() && (is_read || !has_number(function));
     for slot in [Some(unset), event].into_iter().flatten().filter(|_| is_unset) {
         slot.take_if(|value| is_zero(value) && value.as_bool().is_none());

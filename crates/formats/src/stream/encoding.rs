@@ -37,7 +37,8 @@ fn is_length_of_protobuf(head: &[u8]) -> bool {
 /// Whether a text begins with six ASCII characters in UTF-16. That is valid UTF-8, but needs the same advice.
 pub(crate) fn is_utf_16_without_mark(head: &[u8]) -> bool {
     let is_ascii = |byte: u8| byte.is_ascii_graphic() || byte.is_ascii_whitespace();
-    let has_ascii_at = |at: usize| head.chunks_exact(2).take(6).all(|unit| is_ascii(unit[at]) && unit[1 - at] == 0);
+    let has_ascii_at =
+        |at: usize| head.as_chunks::<2>().0.iter().take(6).all(|unit| is_ascii(unit[at]) && unit[1 - at] == 0);
     head.len() >= 12 && (has_ascii_at(0) || has_ascii_at(1))
 }
 

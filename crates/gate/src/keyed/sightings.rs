@@ -74,7 +74,7 @@ impl Sightings {
         let is_before = matches!(rule.demand, Demand::Before);
         let mut subjects = reader.select(&subject, partner.as_ref().filter(|_| is_before));
         reader.needs_commit = true;
-        let partners = partner.as_ref().map(|partner| reader.select(partner, Some(&subject).filter(|_| !is_before)));
+        let partners = partner.as_ref().map(|partner| reader.select(partner, (!is_before).then_some(&subject)));
         let mut partners = partners.unwrap_or_default();
 
         if rule.is_by_request() {

@@ -9,9 +9,9 @@ use super::survival::PAGE_BYTES;
 use super::tree::{CAPACITY_PAGES, MAX_NAME_BYTES, Name, Tree};
 use crate::lock;
 use fuser::{
-    BsdFileFlags, FileAttr, FileHandle, FileType, Filesystem, FopenFlags, Generation, INodeNo, LockOwner, OpenFlags,
-    Owner, RenameFlags, ReplyAttr, ReplyCreate, ReplyData, ReplyDirectory, ReplyEmpty, ReplyEntry, ReplyOpen,
-    ReplyStatfs, ReplyWrite, Request, TimeOrNow, WriteFlags,
+    FallocateFlags, FileAttr, FileHandle, FileType, Filesystem, FopenFlags, Generation, INodeNo, LockOwner, Mode,
+    OpenFlags, Owner, RenameFlags, ReplyAttr, ReplyCreate, ReplyData, ReplyDirectory, ReplyEmpty, ReplyEntry,
+    ReplyOpen, ReplyStatfs, ReplyWrite, Request, SecurityContext, SetAttr, TimeOrNow, WriteFlags,
 };
 use nix::errno::Errno;
 use nix::libc::{self, S_IFDIR, S_IFIFO, S_IFLNK, S_IFMT, S_IFREG, S_IFSOCK};
@@ -26,6 +26,11 @@ use std::time::{Duration, Instant, SystemTime};
 /// Nothing changes behind the back of a mount, so the kernel may keep what it has learned.
 const CACHE_TIME: Duration = Duration::from_secs(3600);
 const MAX_WRITE_TIMES: usize = 1 << 16;
+
+/// The mode of an inode, which has the type of its file above the permissions.
+fn typed(kind: u32, permissions: Mode) -> u32 {
+    kind | u32::from(permissions.bits())
+}
 
 /// What outlasts the mounts of a disk.
 pub(super) struct Device {
@@ -223,27 +228,17 @@ impl Filesystem for Mount {
         &self,
         _: &Request,
         INodeNo(number): INodeNo,
-        mode: Option<u32>,
-        user: Option<u32>,
-        group: Option<u32>,
-        size: Option<u64>,
-        _accessed: Option<TimeOrNow>,
-        modified: Option<TimeOrNow>,
-        _: Option<SystemTime>,
+        changes: SetAttr,
         _: Option<FileHandle>,
-        _: Option<SystemTime>,
-        _: Option<SystemTime>,
-        _: Option<SystemTime>,
-        _: Option<BsdFileFlags>,
         _: bool,
         reply: ReplyAttr,
     ) {
         let changed = self.attributes_of(|tree| {
-            size.map_or(Ok(()), |size| tree.change(number, |contents| contents.resize(size)))?;
+            changes.size.map_or(Ok(()), |size| tree.change(number, |contents| contents.resize(size)))?;
             let inode = tree.inode_mut(number)?;
-            inode.mode = mode.map_or(inode.mode, |mode| inode.mode & S_IFMT | mode & !S_IFMT);
-            inode.owner = (user.unwrap_or(inode.owner.0), group.unwrap_or(inode.owner.1));
-            inode.modified = match modified {
+            inode.mode = changes.mode.map_or(inode.mode, |mode| typed(inode.mode & S_IFMT, mode));
+            inode.owner = (changes.uid.unwrap_or(inode.owner.0), changes.gid.unwrap_or(inode.owner.1));
+            inode.modified = match changes.mtime {
                 Some(TimeOrNow::SpecificTime(time)) => time,
                 Some(TimeOrNow::Now) => SystemTime::now(),
                 None => inode.modified,
@@ -258,18 +253,52 @@ impl Filesystem for Mount {
         answer!(reply, target, |bytes| reply.data(&bytes));
     }
 
-    fn mknod(&self, _: &Request, at: INodeNo, name: &OsStr, mode: u32, _: u32, _: u32, by: Owner, reply: ReplyEntry) {
-        match mode & S_IFMT {
-            S_IFREG | S_IFIFO | S_IFSOCK => self.make(by, (at.0, name), mode, &[], reply),
-            _ => reply.error(fuser::Errno::EPERM),
-        }
+    fn mknod(
+        &self,
+        _: &Request,
+        folder: INodeNo,
+        name: &OsStr,
+        kind: FileType,
+        mode: Mode,
+        _: Mode,
+        _: u32,
+        by: Owner,
+        _: &[SecurityContext<'_>],
+        reply: ReplyEntry,
+    ) {
+        let kind = match kind {
+            FileType::RegularFile => S_IFREG,
+            FileType::NamedPipe => S_IFIFO,
+            FileType::Socket => S_IFSOCK,
+            _ => return reply.error(fuser::Errno::EPERM),
+        };
+        self.make(by, (folder.0, name), typed(kind, mode), &[], reply);
     }
 
-    fn mkdir(&self, _: &Request, folder: INodeNo, name: &OsStr, mode: u32, _: u32, by: Owner, reply: ReplyEntry) {
-        self.make(by, (folder.0, name), S_IFDIR | mode, &[], reply);
+    fn mkdir(
+        &self,
+        _: &Request,
+        folder: INodeNo,
+        name: &OsStr,
+        mode: Mode,
+        _: Mode,
+        by: Owner,
+        _: &[SecurityContext<'_>],
+        reply: ReplyEntry,
+    ) {
+        self.make(by, (folder.0, name), typed(S_IFDIR, mode), &[], reply);
     }
 
-    fn symlink(&self, _: &Request, folder: INodeNo, name: &OsStr, target: &Path, by: Owner, reply: ReplyEntry) {
+    fn symlink(
+        &self,
+        _: &Request,
+        folder: INodeNo,
+        name: &OsStr,
+        target: &Path,
+        by: Owner,
+        _: &[SecurityContext<'_>],
+        reply: ReplyEntry,
+    ) {
         self.make(by, (folder.0, name), S_IFLNK | 0o777, target.as_os_str().as_bytes(), reply);
     }
 
@@ -310,21 +339,34 @@ impl Filesystem for Mount {
         _: &Request,
         folder: INodeNo,
         name: &OsStr,
-        mode: u32,
-        _: u32,
-        _: i32,
+        mode: Mode,
+        _: Mode,
+        _: OpenFlags,
         _: bool,
         by: Owner,
+        _: &[SecurityContext<'_>],
         reply: ReplyCreate,
     ) {
-        let created = self.attributes_of(|tree| tree.create((folder.0, name), mode, (by.uid, by.gid), &[]));
+        let created =
+            self.attributes_of(|tree| tree.create((folder.0, name), typed(S_IFREG, mode), (by.uid, by.gid), &[]));
         answer!(reply, created.and_then(|file| Ok((self.open_file(file.ino.0)?, file))), |(handle, file)| {
             reply.created(&CACHE_TIME, &file, Generation(0), handle, FopenFlags::FOPEN_KEEP_CACHE);
         });
     }
 
-    fn tmpfile(&self, _: &Request, _: INodeNo, mode: u32, _: u32, _: i32, _: bool, by: Owner, reply: ReplyCreate) {
-        let created = self.attributes_of(|tree| Ok(tree.create_unnamed(mode, (by.uid, by.gid))));
+    fn tmpfile(
+        &self,
+        _: &Request,
+        _: INodeNo,
+        mode: Mode,
+        _: Mode,
+        _: OpenFlags,
+        _: bool,
+        by: Owner,
+        _: &[SecurityContext<'_>],
+        reply: ReplyCreate,
+    ) {
+        let created = self.attributes_of(|tree| Ok(tree.create_unnamed(typed(S_IFREG, mode), (by.uid, by.gid))));
         answer!(reply, created.and_then(|file| Ok((self.open_file(file.ino.0)?, file))), |(handle, file)| {
             // The kernel takes one link away.
             let file = FileAttr { nlink: 1, ..file };
@@ -393,12 +435,12 @@ impl Filesystem for Mount {
         _: FileHandle,
         start: u64,
         length: u64,
-        mode: i32,
+        mode: FallocateFlags,
         reply: ReplyEmpty,
     ) {
         // The kernel passes on no other flags than these three.
-        let zeroes = mode & (libc::FALLOC_FL_PUNCH_HOLE | libc::FALLOC_FL_ZERO_RANGE) != 0;
-        let (extends, end) = (mode & libc::FALLOC_FL_KEEP_SIZE == 0, start + length);
+        let zeroes = mode.intersects(FallocateFlags::FALLOC_FL_PUNCH_HOLE | FallocateFlags::FALLOC_FL_ZERO_RANGE);
+        let (extends, end) = (!mode.contains(FallocateFlags::FALLOC_FL_KEEP_SIZE), start + length);
         let allocated = self.on_tree(|tree| {
             tree.change(file.0, |contents| {
                 if zeroes {

@@ -136,7 +136,8 @@ impl DiagnosedRun {
     /// The same without the node, which takes knowledge of the bug; `None` if it was stopped.
     #[doc(hidden)]
     pub fn true_faults(&self, stop: &Stop) -> Option<TrueAnswers> {
-        Some(self.answers(false, stop)).filter(|_| stop.raised().is_none())
+        let answers = self.answers(false, stop);
+        stop.raised().is_none().then_some(answers)
     }
 
     fn answers(&self, with_node: bool, stop: &Stop) -> TrueAnswers {

@@ -202,7 +202,7 @@ impl Packed {
 }
 
 fn to_block(value: &impl Serialize) -> Vec<u8> {
-    postcard::to_stdvec(value).expect("blocks have only sequences of known length")
+    postcard::to_vec(value).expect("blocks have only sequences of known length")
 }
 
 fn from_block<'a, T: Deserialize<'a>>(bytes: &'a [u8]) -> Result<T, String> {

@@ -6,6 +6,7 @@ use std::sync::{Arc, OnceLock};
 use tokio_rustls::TlsConnector;
 use tokio_rustls::rustls::client::danger::{HandshakeSignatureValid, ServerCertVerified, ServerCertVerifier};
 use tokio_rustls::rustls::client::{WantsClientCert, WebPkiServerVerifier, verify_server_name};
+use tokio_rustls::rustls::crypto::{CryptoProvider, ring};
 use tokio_rustls::rustls::pki_types::pem::PemObject;
 use tokio_rustls::rustls::pki_types::{CertificateDer, ServerName, UnixTime};
 use tokio_rustls::rustls::server::ParsedCertificate;
@@ -31,6 +32,12 @@ pub enum Trust {
     WebOrOwn,
 }
 
+/// The cryptography of all clients and servers.
+#[expect(deprecated, reason = "aws-lc-rs has post-quantum key exchange, but is a second, large C library beside ring")]
+pub fn provider() -> Arc<CryptoProvider> {
+    Arc::new(ring::default_provider())
+}
+
 /// The issuers that the operating system trusts.
 pub fn system_roots() -> &'static [CertificateDer<'static>] {
     static ROOTS: OnceLock<Vec<CertificateDer<'static>>> = OnceLock::new();
@@ -52,13 +59,13 @@ pub fn trusting(
     roots: Option<Vec<CertificateDer<'static>>>,
     trust: Trust,
 ) -> Option<ConfigBuilder<ClientConfig, WantsClientCert>> {
-    let builder = ClientConfig::builder();
+    let builder = ClientConfig::builder_with_provider(provider()).with_safe_default_protocol_versions().ok()?;
     let verifier: Arc<dyn ServerCertVerifier> = if trust == Trust::Anyone {
         Arc::new(Unverified(builder.crypto_provider().signature_verification_algorithms.supported_schemes()))
     } else {
         let mut issuers = RootCertStore::empty();
         issuers.add_parsable_certificates(roots.clone().unwrap_or_else(|| system_roots().to_vec()));
-        let by_issuer = WebPkiServerVerifier::builder(Arc::new(issuers)).build().ok()?;
+        let by_issuer = WebPkiServerVerifier::builder_with_provider(Arc::new(issuers), provider()).build().ok()?;
         Arc::new(Verifier { by_issuer, pinned: roots.unwrap_or_default(), trust })
     };
     Some(builder.dangerous().with_custom_certificate_verifier(verifier))

@@ -116,8 +116,8 @@ pub(super) fn find_skipped<'a>(conflicts: &Conflicts<'a>, findings: &mut Finding
         let mut next_handled = None;
         for &Delivery { sent, destination, handler } in sends.iter().rev() {
             if let Some(handler) = handler {
-                next_handled = Some((sent, handler))
-                    .filter(|_| handler.start.saturating_add(longest) <= recording_end)
+                next_handled = (handler.start.saturating_add(longest) <= recording_end)
+                    .then_some((sent, handler))
                     .or(next_handled);
             } else if let Some((later, handler)) = next_handled
                 && let Some(order) = sent_in_order(conflicts, sent, later)

@@ -97,7 +97,7 @@ impl Violation {
         let is_about_operations =
             (step.to.is_some() && step.kind != "excerpt" || step.kind == "refused") && !self.is_of_transactions();
         // "1 was written by process a" does not mention the read.
-        let from = Some(step.from).filter(|_| !step.kind.ends_with("-by"));
+        let from = (!step.kind.ends_with("-by")).then_some(step.from);
 
         let mut places = Vec::new();
         for own in from.into_iter().chain(step.to).filter_map(|index| self.operation(index)) {

@@ -24,36 +24,13 @@ const HEADER: usize = 8;
 /// The initial capacity for a frame.
 const USUAL: usize = 128;
 
-/// Appends a string at once. Unoptimized, postcard's `to_extend` copies it byte by byte, which for a large value takes
-/// longer than an election timeout.
-struct Appender(Vec<u8>);
-
-impl postcard::ser_flavors::Flavor for Appender {
-    type Output = Vec<u8>;
-
-    #[inline]
-    fn try_push(&mut self, byte: u8) -> postcard::Result<()> {
-        self.0.push(byte);
-        Ok(())
-    }
-
-    #[inline]
-    fn try_extend(&mut self, bytes: &[u8]) -> postcard::Result<()> {
-        self.0.extend_from_slice(bytes);
-        Ok(())
-    }
-
-    fn finalize(self) -> postcard::Result<Vec<u8>> {
-        Ok(self.0)
-    }
-}
-
 /// Encodes a value as a frame.
 pub fn encode<T: Serialize>(value: &T) -> Vec<u8> {
     // Most messages fit, so that the buffer does not grow in steps.
     let mut frame = Vec::with_capacity(USUAL);
     frame.extend([0; HEADER]);
-    let mut frame: Vec<u8> = postcard::serialize_with_flavor(value, Appender(frame))
+    // Unoptimized, `to_extend` copies a string byte by byte, which for a large value takes longer than an election timeout.
+    postcard::serialize_with_flavor(value, &mut frame)
         .expect("values of the contract have no shape that postcard lacks");
     let payload = &frame[HEADER..];
     let length = u32::try_from(payload.len()).expect("a message is shorter than 4 GiB");
@@ -65,7 +42,7 @@ pub fn encode<T: Serialize>(value: &T) -> Vec<u8> {
 
 /// The number of bytes that a value has in a frame, without the header.
 pub(crate) fn size<T: Serialize>(value: &T) -> usize {
-    postcard::serialize_with_flavor(value, postcard::ser_flavors::Size::default()).unwrap_or(0)
+    postcard::serialized_size(value).unwrap_or(0)
 }
 
 /// Decodes the frame at the start of `bytes`; returns the value and the length of the frame.

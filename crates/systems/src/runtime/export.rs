@@ -211,8 +211,8 @@ impl Sink {
 
 /// Ends a line that a crash has cut off, so that it spoils no other.
 fn end_line(mut file: File) -> io::Result<File> {
-    let mut last = [b'\n'];
-    if file.seek(SeekFrom::End(-1)).is_ok() && file.read_exact(&mut last).is_ok() && last != [b'\n'] {
+    let mut last = *b"\n";
+    if file.seek(SeekFrom::End(-1)).is_ok() && file.read_exact(&mut last).is_ok() && last != *b"\n" {
         file.write_all(b"\n")?;
     }
     Ok(file)

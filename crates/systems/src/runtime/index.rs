@@ -199,6 +199,6 @@ impl Index {
 
 /// Appends a change and its bytes to a batch.
 pub(super) fn put(batch: &mut Vec<u8>, change: &Change<'_>, bytes: &[u8]) {
-    postcard::to_io(change, &mut *batch).expect("writing to memory does not fail");
+    postcard::serialize_with_flavor(change, &mut *batch).expect("writing to memory does not fail");
     batch.extend(bytes);
 }

@@ -21,7 +21,7 @@ fn trace(lines: &str) -> SpanStore {
                 "status" => span.status_code = value.parse().unwrap(),
                 "exception" => {
                     let [name, escaped] = ["exception", "exception.escaped"].map(|text| builder.string(text));
-                    let attributes = builder.rows(Some((escaped, text)).filter(|_| !value.is_empty()).as_slice());
+                    let attributes = builder.rows((!value.is_empty()).then_some((escaped, text)).as_slice());
                     builder.event(NewEvent { time: end, name, attributes, dropped_attributes: 0 });
                 }
                 _ => pairs.push((builder.string(key), text)),

@@ -177,7 +177,7 @@ impl Destination<'_> {
             groups = BTreeSet::from([""]);
         }
         for &group in &groups {
-            let label = Some(group).filter(|_| groups.len() > 1);
+            let label = (groups.len() > 1).then_some(group);
             let is_own = |receive: &&Transfer| self.is_partial || receive.group == group;
             let is_unsent =
                 |create: &&Transfer| !self.is_partial && create.id.as_ref().is_some_and(|id| !sent.contains(id));

@@ -221,7 +221,7 @@ impl CommandLine {
         let is_first = |at: &usize| self.arguments[*at].as_ref().is_none_or(|key| seen.insert(key));
         let positions: Vec<usize> = (0..self.arguments.len()).filter(is_first).collect();
 
-        let count = Some(positions.len()).filter(|_| self.name != "DELETE");
+        let count = (self.name != "DELETE").then_some(positions.len());
         let delete =
             |at| self.argument(at).map_or_else(|| self.opaque([at], REDACTED), |key| Effect::Delete { key, count });
         positions.into_iter().map(delete).collect()

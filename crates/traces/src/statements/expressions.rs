@@ -2,8 +2,8 @@
 
 use super::{RowCondition, SlotValue, SqlOperand};
 use sqlparser::ast::{
-    BinaryOperator, DataType, Expr, Function, FunctionArg, FunctionArgExpr, FunctionArguments, Ident, ObjectName,
-    Query, UnaryOperator, Value, Visit, Visitor,
+    BinaryOperator, DataType, Expr, Function, FunctionArg, FunctionArgExpr, FunctionArguments, Ident, InTarget,
+    ObjectName, Query, UnaryOperator, Value, Visit, Visitor,
 };
 use std::cmp::Ordering;
 use std::ops::ControlFlow;
@@ -249,7 +249,7 @@ impl Comparison {
             Expr::IsNotNull(column) => Some(Self::equal(column, null)?.negated_if(true)),
             Expr::IsTrue(column) => Self::equal(column, boolean(true)),
             Expr::IsFalse(column) => Self::equal(column, boolean(false)),
-            Expr::InList { expr, list, negated } => {
+            Expr::In { expr, target: InTarget::List(list), negated, .. } => {
                 Some(Self::new(expr, Ordering::Equal, list.iter().map(operand).collect())?.negated_if(*negated))
             }
             Expr::AnyOp { left, compare_op: BinaryOperator::Eq, right, .. } => match bare(right).expression {

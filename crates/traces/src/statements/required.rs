@@ -8,7 +8,7 @@
 
 use super::expressions::{Mentions, Qualified, bare, chain, lower};
 use sqlparser::ast::{
-    BinaryOperator, ConflictTarget, Expr, FromTable, GroupByExpr, Insert, JoinConstraint, JoinOperator,
+    BinaryOperator, ConflictTarget, Expr, FromTable, GroupByExpr, InTarget, Insert, JoinConstraint, JoinOperator,
     OnConflictAction, OnInsert, Query, Select, SelectItem, SetExpr, SetOperator, Statement, TableFactor, TableObject,
     TableWithJoins, UnaryOperator, UpdateTableFromKind,
 };
@@ -172,7 +172,7 @@ impl Walk<'_> {
             && let OnConflictAction::DoUpdate(update) = &conflict.action
         {
             let target = Relation { alias: rows.table.clone(), rows: rows.clone() };
-            if let Some(ConflictTarget::Columns(key)) = &conflict.conflict_target {
+            if let Some(ConflictTarget::Columns { columns: key, .. }) = &conflict.conflict_target {
                 clauses.extend(key.iter().flat_map(|name| one_of([target.column(&lower(name))], ColumnTest::Matches)));
             }
             self.scopes.push(vec![target]);
@@ -292,7 +292,7 @@ impl Walk<'_> {
     fn constraint(&mut self, constraint: &JoinConstraint) -> Clauses {
         match (constraint, self.relations()) {
             (JoinConstraint::On(on), _) => return self.condition(on, Position::default()),
-            (JoinConstraint::Using(names), [first, .., last]) => {
+            (JoinConstraint::Using(names) | JoinConstraint::UsingAlias(names, _), [first, .., last]) => {
                 let names = names.iter().map(|name| Qualified::of(name).name);
                 let joins: Vec<_> = names.map(|name| [first.column(&name), last.column(&name)]).collect();
                 joins.into_iter().for_each(|columns| self.join(columns));
@@ -369,7 +369,7 @@ impl Walk<'_> {
                 sides.reduce(|one, other| either(&one, &other)).unwrap_or_default()
             }
             Expr::Exists { subquery, negated } => self.semi_join(None, subquery, *negated != position.is_negated),
-            Expr::InSubquery { expr, subquery, negated } => {
+            Expr::In { expr, target: InTarget::Subquery(subquery), negated, .. } => {
                 self.semi_join(self.column(expr), subquery, *negated != position.is_negated)
             }
             term => {
@@ -398,7 +398,7 @@ impl Walk<'_> {
     fn comparison(&mut self, term: &Expr, position: Position) -> Clauses {
         let test = test_of(term).negated_if(position.is_negated);
         let columns = self.columns(term);
-        if matches!(term, Expr::InList { .. } | Expr::AnyOp { .. }) {
+        if matches!(term, Expr::In { target: InTarget::List(_), .. } | Expr::AnyOp { .. }) {
             self.found.batch_keys.extend(columns.iter().cloned());
         }
 
@@ -408,7 +408,7 @@ impl Walk<'_> {
             Expr::Between { .. } if test == ColumnTest::Matches => {
                 &one_of(columns.clone(), ColumnTest::Above) | &one_of(columns, ColumnTest::Below)
             }
-            Expr::InList { expr: left, .. } | Expr::BinaryOp { left, .. }
+            Expr::In { target: InTarget::List(_), expr: left, .. } | Expr::BinaryOp { left, .. }
                 if matches!(**left, Expr::Tuple(_)) && test == ColumnTest::Matches =>
             {
                 columns.into_iter().flat_map(|column| one_of([column], test)).collect()
@@ -438,11 +438,11 @@ fn test_of(term: &Expr) -> ColumnTest {
         Expr::IsNull(_) => ColumnTest::Null,
         Expr::IsNotNull(_) => ColumnTest::NotNull,
         Expr::IsDistinctFrom(..)
-        | Expr::BinaryOp { op: BinaryOperator::NotEq, .. }
+        | Expr::BinaryOp { op: BinaryOperator::NotEq | BinaryOperator::IsNot, .. }
         | Expr::AllOp { compare_op: BinaryOperator::NotEq, .. } => ColumnTest::Differs,
         Expr::BinaryOp { op: BinaryOperator::Lt | BinaryOperator::LtEq, .. } => ColumnTest::Below,
         Expr::BinaryOp { op: BinaryOperator::Gt | BinaryOperator::GtEq, .. } => ColumnTest::Above,
-        Expr::InList { negated, .. }
+        Expr::In { target: InTarget::List(_), negated, .. }
         | Expr::Between { negated, .. }
         | Expr::Like { negated, .. }
         | Expr::ILike { negated, .. } => ColumnTest::Matches.negated_if(*negated),

@@ -268,18 +268,7 @@ impl OneStatement<'_> {
         let mut tokens = Vec::with_capacity(self.lexemes.len());
         let mut next_slot = self.first_slot;
         let mut at = 0;
-        let mut is_in_conflict_target = false;
         while let Some(lexeme) = self.lexemes.get(at) {
-            // The parser lacks the predicate that names a partial index: `ON CONFLICT (…) WHERE … DO`.
-            is_in_conflict_target |= lexeme.is("CONFLICT") && at > 0 && self.lexemes[at - 1].is("ON");
-            is_in_conflict_target &= !lexeme.is("DO");
-            if is_in_conflict_target && lexeme.is("WHERE") {
-                let length = self.lexemes[at..].iter().take_while(|lexeme| !lexeme.is("DO")).count();
-                next_slot += count_slots(&self.lexemes[at..at + length]);
-                at += length;
-                continue;
-            }
-
             if let Some(length) = locking_clause(&self.lexemes[at..]) {
                 tokens.extend(["FOR", "UPDATE"].map(Token::make_keyword));
                 at += length;

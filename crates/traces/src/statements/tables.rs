@@ -446,8 +446,10 @@ fn inserted_rows(columns: &[ObjectName], source: &SetExpr) -> Vec<Vec<ColumnAssi
 
 /// Applies what an `INSERT` does if its row exists. The conflict target becomes the conditions.
 fn with_conflict_clause(mut row: TableUse, insert: &Insert) -> TableUse {
-    if let Some(OnInsert::OnConflict(OnConflict { conflict_target: Some(ConflictTarget::Columns(key)), .. })) =
-        &insert.on
+    if let Some(OnInsert::OnConflict(OnConflict {
+        conflict_target: Some(ConflictTarget::Columns { columns: key, .. }),
+        ..
+    })) = &insert.on
     {
         let conditions =
             key.iter().map(lower).map(|column| Some(RowCondition::equal(&column, row.assigned(&column)?.clone())));

@@ -411,11 +411,11 @@ impl StoreBuilder {
         for at in mark.scopes..store.scopes.len() {
             forget(&mut self.scopes, hash_scope(hasher, store, &store.scopes[at]), at);
         }
-        for at in mark.traces..store.traces.len() {
-            forget(&mut self.traces, hasher.hash_one(store.traces[at]), at);
+        for (at, trace) in store.traces.iter().enumerate().skip(mark.traces) {
+            forget(&mut self.traces, hasher.hash_one(trace), at);
         }
-        for at in mark.traits..store.traits.len() {
-            forget(&mut self.traits, hasher.hash_one(store.traits[at]), at);
+        for (at, traits) in store.traits.iter().enumerate().skip(mark.traits) {
+            forget(&mut self.traits, hasher.hash_one(traits), at);
         }
         store.resources.truncate(mark.resources);
         store.processes.take();

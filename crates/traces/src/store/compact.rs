@@ -66,11 +66,13 @@ impl Slice {
     /// Only the same version reads these bytes.
     #[doc(hidden)]
     pub fn append_to(&self, bytes: Vec<u8>) -> Vec<u8> {
-        postcard::to_extend(self, bytes).expect("columns have a known length")
+        postcard::serialize_with_flavor(self, bytes).expect("columns have a known length")
     }
 
     #[doc(hidden)]
-    pub fn from_bytes(bytes: &[u8]) -> postcard::Result<Self> {
+    pub fn from_bytes(
+        bytes: &[u8],
+    ) -> Result<Self, postcard::DeserializerError<postcard::UnexpectedEnd, std::convert::Infallible>> {
         postcard::from_bytes(bytes)
     }
 

@@ -53,7 +53,7 @@ impl SpanStore {
         let names: Vec<&str> = operations.iter().flatten().map(String::as_str).collect();
         let symbols = self.strings.intern_all(&names);
         self.classes.take();
-        self.urls.scattered.extend(symbols.chunks_exact(2).map(|names| (names[0], names[1])));
+        self.urls.scattered.extend(symbols.as_chunks().0.iter().map(|[first, second]| (*first, *second)));
     }
 
     /// Host and port of the URL that a client span requests.

@@ -59,7 +59,7 @@ pub(super) struct Declared {
 }
 
 /// Nearly all spans have only a few calls, which then need no allocation.
-pub(super) type Few<T> = smallvec::SmallVec<[T; 4]>;
+pub(super) type Few<T> = smallvec::SmallVec<T, 4>;
 
 /// A visit or call with its calls.
 pub(super) struct Step<'a> {
@@ -266,7 +266,7 @@ impl<'a> Calls<'a> {
 
     /// The spans of a process that belong to a visit or call, with that span itself.
     pub(super) fn with_inner_spans(&self, span: StoredSpan<'a>) -> Few<StoredSpan<'a>> {
-        let (mut spans, mut next) = (Few::from_elem(span, 1), 0);
+        let (mut spans, mut next) = (Few::from([span]), 0);
         while let Some(&span) = spans.get(next) {
             spans.extend(self.all_spans.children_of(span).filter(|child| self.family.is_inner(*child)));
             next += 1;

@@ -32,7 +32,7 @@ pub(crate) fn passing(story: &Story<'_>, course: Course) -> Option<Passing> {
 
     // Such bursts come now and then in most traffic, so that others may follow the one that was compared.
     let (length, since) = (now.end_ns.saturating_sub(now.start_ns), normal.end_ns.saturating_sub(now.end_ns));
-    let burst = Some(length).filter(|_| contrast.baseline == Baseline::Period && since > length);
+    let burst = (contrast.baseline == Baseline::Period && since > length).then_some(length);
     // A short test may show a regression in less than a second, so only a stall is excused there too.
     let stall = course.lasted_ns.filter(|ns| course.is_stall && *ns < MIN_INCIDENT_NS);
 

@@ -152,7 +152,9 @@ object!(LinkJson, SpanLink, |store, link, map| {
 
 written!(
     /// Attributes as OTLP's list of `{"key", "value"}`.
-    KeyValues, Rows, |store, rows, to| to.collect_seq(store.attributes().pairs(*rows).map(|pair| KeyValueJson(store, pair)))
+    KeyValues,
+    Rows,
+    |store, rows, to| to.collect_seq(store.attributes().pairs(*rows).map(|pair| KeyValueJson(store, pair)))
 );
 
 object!(KeyValueJson, (Sym, Any), |store, pair, map| {
@@ -195,7 +197,9 @@ written!(Elements, Rows, |store, rows, to| {
 
 written!(
     /// A value as plain JSON; loses type distinctions that JSON does not have.
-    Plain, Any, |store, any, to| match *any {
+    Plain,
+    Any,
+    |store, any, to| match *any {
         Any::Str(sym) => to.serialize_str(store.text(sym)),
         Any::Bool(value) => to.serialize_bool(value),
         Any::Int(value) => to.serialize_i64(value),

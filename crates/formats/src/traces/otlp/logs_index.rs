@@ -137,7 +137,7 @@ impl LogFileWriter {
             self.append_index_record(&page.iter().flat_map(|entry| entry.to_bytes()).collect::<Vec<u8>>());
         }
 
-        let mut directory = postcard::to_stdvec(&self.directory).expect("a vector has a known length");
+        let mut directory = postcard::to_vec(&self.directory).expect("a vector has a known length");
         directory.extend((self.content.len() as u32).to_be_bytes());
         directory.extend(MAGIC);
         self.append_index_record(&directory);

@@ -123,7 +123,7 @@ pub(super) fn add(file: &mut Vec<u8>, spans: &SpanStore, is_sound: bool) -> io::
         let fences = entries.iter().step_by(ENTRIES_PER_PAGE).map(|(hash, _)| (hash >> 32) as u32).collect();
         parts.push(Part { groups, filter: append(&filter), table: append(&table), fences });
     }
-    let synopsis = postcard::to_stdvec(&Synopsis::of(spans)).map_err(io::Error::other)?;
+    let synopsis = postcard::to_vec(&Synopsis::of(spans)).map_err(io::Error::other)?;
     let directory = Directory {
         outline_rules: is_sound.then_some(OUTLINE_RULES),
         has_undecided: !spans.undecided_spans().is_clear(),
@@ -131,7 +131,7 @@ pub(super) fn add(file: &mut Vec<u8>, spans: &SpanStore, is_sound: bool) -> io::
         parts,
         marks: spans.marks().count() as u64,
     };
-    let directory = postcard::to_stdvec(&directory).map_err(io::Error::other)?;
+    let directory = postcard::to_vec(&directory).map_err(io::Error::other)?;
     append(&[&directory[..], &(directory.len() as u32).to_be_bytes(), MAGIC].concat());
     file.splice(start..start, index);
     Ok(())

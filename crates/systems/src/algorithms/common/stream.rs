@@ -25,7 +25,7 @@ pub(crate) trait Streamed: Clone + Default + Send + 'static {
 }
 
 pub(super) fn bytes_of(value: &impl Serialize) -> Vec<u8> {
-    postcard::to_allocvec(value).expect("values of the contract have no shape that postcard lacks")
+    postcard::to_vec(value).expect("values of the contract have no shape that postcard lacks")
 }
 
 /// The chunks of an encoding, each made when it is asked for.
@@ -77,7 +77,8 @@ impl Chunk {
         let mut bytes = Vec::new();
         let mut last_key = None;
         for (key, value) in rows {
-            bytes = postcard::to_extend(&(key.as_ref(), value), bytes).expect("rows have no shape that postcard lacks");
+            postcard::serialize_with_flavor(&(key.as_ref(), value), &mut bytes)
+                .expect("rows have no shape that postcard lacks");
             last_key = Some(key);
             if bytes.len() >= CHUNK_BYTES {
                 break;
@@ -167,7 +168,9 @@ impl Decoder {
                 self.used = self.bytes.len() - rest.len();
                 Ok(value)
             }
-            Err(postcard::Error::DeserializeUnexpectedEnd) if !self.has_all_bytes => Err(Interruption::NeedsMoreBytes),
+            Err(postcard::DeserializerError::Decode(postcard::DecodeError::Pop(_))) if !self.has_all_bytes => {
+                Err(Interruption::NeedsMoreBytes)
+            }
             Err(_) => Err(Interruption::Corrupt),
         }
     }

@@ -78,7 +78,7 @@ impl Head {
     }
 
     fn write(&self, transaction: &redb::WriteTransaction) -> Result<(), redb::Error> {
-        let bytes = postcard::to_allocvec(self).expect("a head has no shape that postcard lacks");
+        let bytes = postcard::to_vec(self).expect("a head has no shape that postcard lacks");
         transaction.open_table(HEAD)?.insert((), &bytes[..])?;
         Ok(())
     }

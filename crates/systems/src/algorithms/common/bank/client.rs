@@ -165,7 +165,7 @@ fn order(operation: &ClientOperation) -> Option<BankOrder> {
     if operation.function == "read" {
         return Some(BankOrder::Read);
     }
-    let Value::Map(pairs) = Some(&operation.input).filter(|_| operation.function == "transfer")? else { return None };
+    let Value::Map(pairs) = (operation.function == "transfer").then_some(&operation.input)? else { return None };
     let field = |name: &str| pairs.iter().find(|(key, _)| key.as_str() == Some(name)).map(|(_, value)| value);
     let account = |name: &str| field(name)?.as_str().map(str::to_owned);
     // Balances have 64 bits, and must not overflow.
