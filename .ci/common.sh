@@ -21,6 +21,21 @@ need() { # need PROGRAM DEBIAN-PACKAGE
 # Debian's python3 alone can't make a virtual environment.
 need_python() { python3 -c 'import ensurepip' 2>/dev/null || need ensurepip python3-venv; }
 
+# Debian's Node.js is too old.
+need_node() {
+    local major
+    major=$(node --print 'process.versions.node.split(".")[0]' 2>/dev/null) || major=0
+    [ "$major" -ge 26 ] && return
+
+    local prefix=$cache/causet-node-26
+    if ! command -v micromamba >/dev/null && [ ! -x "$prefix/bin/node" ]; then
+        echo 'Node.js 26 is missing; install it, or micromamba' >&2
+        return 1
+    fi
+    [ -x "$prefix/bin/node" ] || micromamba create --yes --quiet --prefix "$prefix" --channel conda-forge 'nodejs=26'
+    export PATH=$prefix/bin:$PATH
+}
+
 # Sets `venv` to an environment with the linters and the test tools of the Python package.
 use_python_tools() {
     local requirements=integrations/python/requirements-dev.txt

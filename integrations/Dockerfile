@@ -1,7 +1,7 @@
 # docker build -f integrations/Dockerfile -t causet .
 # With --build-arg CAUSET_RELEASES=URL, it takes the released binary of this source if there is one; see install.sh.
 # With --build-arg CAUSET_SHA256=CHECKSUM too, it takes only an archive with that checksum.
-FROM rust:1.95-slim-bookworm AS build
+FROM rust:1.100-slim-bookworm AS build
 RUN apt-get update && apt-get install -y --no-install-recommends build-essential curl && rm -rf /var/lib/apt/lists/*
 WORKDIR /causet
 COPY . .

@@ -17,13 +17,16 @@ jobs:
   gate:
     runs-on: ubuntu-24.04
     # As root on Debian, the gate installs what it needs.
-    container: rust:1.95-bookworm
+    container: rust:1.100-bookworm
     timeout-minutes: 90
     steps:
       - uses: actions/checkout@v5
         with:
           persist-credentials: false
       - run: git config --global --add safe.directory "$GITHUB_WORKSPACE"
+      - uses: actions/setup-node@v6
+        with:
+          node-version: 26
       - uses: actions/cache@v5
         with:
           # .ci/common.sh chooses the target folder.

@@ -32,7 +32,7 @@ jobs:
         part: ${{ fromJSON(needs.list.outputs.parts) }}
     runs-on: ubuntu-24.04
     container:
-      image: rust:1.95-bookworm
+      image: rust:1.100-bookworm
       # These parts need namespaces and /dev/fuse. The runner is a virtual machine of its own.
       options: --init ${{ contains(fromJSON('["clusters", "findings", "power", "backends"]'), matrix.part) && '--privileged' || '' }}
     timeout-minutes: 180
@@ -43,6 +43,9 @@ jobs:
           fetch-depth: 0
           persist-credentials: false
       - run: git config --global --add safe.directory "$GITHUB_WORKSPACE"
+      - uses: actions/setup-node@v6
+        with:
+          node-version: 26
       - run: apt-get update -qq && apt-get install --yes -qq --no-install-recommends iproute2 postgresql procps python3-venv redis-server
       - uses: mamba-org/setup-micromamba@v3
         with:

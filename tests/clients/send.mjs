@@ -4,7 +4,7 @@
 
 import { context, SpanKind, SpanStatusCode, trace } from "@opentelemetry/api";
 import { resourceFromAttributes } from "@opentelemetry/resources";
-import { BatchSpanProcessor, NodeTracerProvider } from "@opentelemetry/sdk-trace-node";
+import { BatchSpanProcessor, TracerProvider } from "@opentelemetry/sdk-trace";
 
 const [protocol, endpoint, number] = process.argv.slice(2);
 const packages = { grpc: "grpc", http: "proto", json: "http" };
@@ -35,8 +35,8 @@ const print = {
   async forceFlush() {},
   async shutdown() {},
 };
-const exporting = new BatchSpanProcessor(new OTLPTraceExporter({ url }), { maxQueueSize: 10 * number + 1000 });
-const provider = new NodeTracerProvider({
+const exporting = new BatchSpanProcessor({ exporter: new OTLPTraceExporter({ url }), maxQueueSize: 10 * number + 1000 });
+const provider = new TracerProvider({
   resource: resourceFromAttributes({ "service.name": `javascript-${protocol}` }),
   spanProcessors: [print, exporting],
 });

@@ -41,7 +41,7 @@ eslint)
     ;;
 tsc)
     enter_copy_of "${@:2}"
-    ../node_modules/.bin/tsc --noEmit --strict --checkJs --skipLibCheck --module node16 --target es2023 "${@:2}"
+    ../node_modules/.bin/tsc --noEmit --strict --checkJs --skipLibCheck --module nodenext --target esnext "${@:2}"
     ;;
 node)
     CAUSET_BIN=$(realpath "${2:?name the binary}")

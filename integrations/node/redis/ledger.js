@@ -175,4 +175,5 @@ function contained(action) {
   }
 }
 
-module.exports = { Ledger, contained };
+exports.Ledger = Ledger;
+exports.contained = contained;

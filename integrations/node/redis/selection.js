@@ -48,4 +48,4 @@ function possibleKeys(name, args) {
   return ON_FIRST_ARGUMENT.test(name) ? args.slice(0, 1) : args;
 }
 
-module.exports = { Selection };
+exports.Selection = Selection;

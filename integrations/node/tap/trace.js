@@ -153,4 +153,6 @@ class Trace {
   }
 }
 
-module.exports = { Span, Trace, now };
+exports.Span = Span;
+exports.Trace = Trace;
+exports.now = now;

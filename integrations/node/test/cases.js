@@ -2,14 +2,18 @@
 // `cases.js stock|setup|propagating` prints, for each case, what the application saw and the spans.
 
 const { once } = require("node:events");
-const { SpanStatusCode } = require("@opentelemetry/api");
+const { SpanStatusCode, context, propagation, trace } = require("@opentelemetry/api");
+const { AsyncLocalStorageContextManager } = require("@opentelemetry/context-async-hooks");
+const { W3CTraceContextPropagator } = require("@opentelemetry/core");
 const { PgInstrumentation } = require("@opentelemetry/instrumentation-pg");
-const { InMemorySpanExporter, NodeTracerProvider, SimpleSpanProcessor } = require("@opentelemetry/sdk-trace-node");
+const { InMemorySpanExporter, SimpleSpanProcessor, TracerProvider } = require("@opentelemetry/sdk-trace");
 const { instrumentDatabases } = require("..");
 
 const mode = process.argv[2];
 const exporter = new InMemorySpanExporter();
-new NodeTracerProvider({ spanProcessors: [new SimpleSpanProcessor(exporter)] }).register();
+context.setGlobalContextManager(new AsyncLocalStorageContextManager());
+propagation.setGlobalPropagator(new W3CTraceContextPropagator());
+trace.setGlobalTracerProvider(new TracerProvider({ spanProcessors: [new SimpleSpanProcessor({ exporter })] }));
 const instrumentation = new PgInstrumentation({
   requestHook: (span) => span.setAttribute("own.hook", true),
   addSqlCommenterCommentToQueries: mode === "propagating",

@@ -8,11 +8,12 @@ const fs = require("node:fs");
 const { tmpdir } = require("node:os");
 const { after, beforeEach, test } = require("node:test");
 const { setImmediate } = require("node:timers/promises");
-const { ProxyTracerProvider } = require("@opentelemetry/api");
+const { ProxyTracerProvider, context, trace } = require("@opentelemetry/api");
+const { AsyncLocalStorageContextManager } = require("@opentelemetry/context-async-hooks");
 const { IORedisInstrumentation } = require("@opentelemetry/instrumentation-ioredis");
 const { RedisInstrumentation } = require("@opentelemetry/instrumentation-redis");
 const { JsonTraceSerializer } = require("@opentelemetry/otlp-transformer");
-const { AlwaysOffSampler, InMemorySpanExporter, NodeTracerProvider, SimpleSpanProcessor } = require("@opentelemetry/sdk-trace-node");
+const { AlwaysOffSampler, InMemorySpanExporter, SimpleSpanProcessor, TracerProvider } = require("@opentelemetry/sdk-trace");
 const { instrumentRedis } = require("../index.js");
 const { Clusters } = require("../redis/addresses.js");
 const { Ledger } = require("../redis/ledger.js");
@@ -20,7 +21,8 @@ const { Selection } = require("../redis/selection.js");
 
 const exporter = new InMemorySpanExporter();
 const spanLimits = { attributeValueLengthLimit: 4000 };
-new NodeTracerProvider({ spanLimits, spanProcessors: [new SimpleSpanProcessor(exporter)] }).register();
+context.setGlobalContextManager(new AsyncLocalStorageContextManager());
+trace.setGlobalTracerProvider(new TracerProvider({ spanLimits, spanProcessors: [new SimpleSpanProcessor({ exporter })] }));
 const instrumentations = [new IORedisInstrumentation(), new RedisInstrumentation()];
 const ioredis = require("ioredis");
 const redis = require("redis");
@@ -210,7 +212,7 @@ test("the nodes of a cluster keep its first name, and flush only a part of it", 
   cluster.connect();
 
   const recorded = (/** @type {string} */ name, /** @type {object} */ options) => {
-    const span = new NodeTracerProvider().getTracer("test").startSpan(name);
+    const span = new TracerProvider().getTracer("test").startSpan(name);
     clusters.record(span, name, options);
     return { ...Reflect.get(span, "attributes") };
   };
@@ -245,7 +247,7 @@ test("an SDK that can't export marks causes a warning, and a missing one does no
 });
 
 test("selected keys bypass the sampler, with the hash that Python gives them", () => {
-  const provider = new NodeTracerProvider({ sampler: new AlwaysOffSampler() });
+  const provider = new TracerProvider({ sampler: new AlwaysOffSampler() });
   const isRecorded = [0.222, 0.2221].map((keyRatio) => {
     const ledger = new Ledger(new Selection({ keys: "a*", keyRatio }));
     return "attributes" in ledger.startSpan(provider.getTracer("test"), { words: ["get", "a"] }, "get");
@@ -256,7 +258,7 @@ test("selected keys bypass the sampler, with the hash that Python gives them", (
 test("a processor that throws on marks or flushes fails no command and no shutdown", async () => {
   /** @type {unknown[]} */
   const seen = [];
-  const provider = new NodeTracerProvider({
+  const provider = new TracerProvider({
     spanProcessors: [
       {
         onStart: (span) => assert.equal(span.name, "get"),

@@ -1,6 +1,9 @@
 // Starts OpenTelemetry, so it is loaded before the libraries, and serves an application's handlers with Express.
 
 const { setTimeout: sleep } = require("node:timers/promises");
+const { context, propagation, trace } = require("@opentelemetry/api");
+const { AsyncLocalStorageContextManager } = require("@opentelemetry/context-async-hooks");
+const { W3CTraceContextPropagator } = require("@opentelemetry/core");
 const { OTLPTraceExporter } = require("@opentelemetry/exporter-trace-otlp-proto");
 const { registerInstrumentations } = require("@opentelemetry/instrumentation");
 const { ExpressInstrumentation } = require("@opentelemetry/instrumentation-express");
@@ -10,15 +13,19 @@ const { KnexInstrumentation } = require("@opentelemetry/instrumentation-knex");
 const { PgInstrumentation } = require("@opentelemetry/instrumentation-pg");
 const { SequelizeInstrumentation } = require("@opentelemetry/instrumentation-sequelize");
 const { detectResources, envDetector } = require("@opentelemetry/resources");
-const { BatchSpanProcessor, NodeTracerProvider } = require("@opentelemetry/sdk-trace-node");
+const { BatchSpanProcessor, TracerProvider } = require("@opentelemetry/sdk-trace");
 const { instrumentDatabases } = require("../../../integrations/node");
 
 const hasSetup = process.env.WITH_SETUP === "1";
 
-new NodeTracerProvider({
-  resource: detectResources({ detectors: [envDetector] }),
-  spanProcessors: [new BatchSpanProcessor(new OTLPTraceExporter(), { scheduledDelayMillis: 100 })],
-}).register();
+context.setGlobalContextManager(new AsyncLocalStorageContextManager());
+propagation.setGlobalPropagator(new W3CTraceContextPropagator());
+trace.setGlobalTracerProvider(
+  new TracerProvider({
+    resource: detectResources({ detectors: [envDetector] }),
+    spanProcessors: [new BatchSpanProcessor({ exporter: new OTLPTraceExporter(), scheduledDelayMillis: 100 })],
+  }),
+);
 
 const instrumentations = [
   new HttpInstrumentation(),

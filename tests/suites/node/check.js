@@ -11,7 +11,6 @@ const { test } = require("node:test");
 const PROJECT = join(__dirname, "project");
 const TIMEOUT_MS = 180_000;
 const STATUS_ERROR = 2;
-const SQLITE_DRIVERS = parseInt(process.versions.node, 10) >= 22 ? ["better-sqlite3", "node-sqlite"] : [];
 const ERROR_CODES = { postgresql: ["23505", "42P01"], mysql: ["1062", "1146"] };
 
 function decode(value) {
@@ -214,7 +213,7 @@ for (const command of ["node --test test/socketless.test.mjs", "vitest run --glo
   test(`requests without a socket, under ${command}`, () => {
     const { requests } = gate(command.split(" "));
     for (const framework of ["fastify", "hono"]) {
-      for (const driver of ["postgres", ...SQLITE_DRIVERS]) {
+      for (const driver of ["postgres", "better-sqlite3", "node-sqlite"]) {
         const name = `test/socketless.test.mjs > ${framework} on ${driver}`;
         checkNotes(requests.filter((request) => request["test.case.name"] === name), driver);
       }

@@ -1,7 +1,6 @@
 #!/usr/bin/env bash
 # run.sh CAUSET tests the Node.js recorder: it gates the suites in project/, and checks the recorded spans.
 # Needs PostgreSQL and MariaDB (Debian: postgresql, mariadb-server). Installs its packages outside of the repository.
-# SQLite is tested on Node.js 22 and later.
 set -euo pipefail
 here=$(cd "$(dirname "$0")" && pwd)
 causet=$(realpath "$(command -v "${1:?usage: run.sh CAUSET}")")

@@ -44,8 +44,8 @@ async function lockWithKnex() {
   await knex.destroy();
 }
 
-export const stores = { postgres: onPostgres };
-if (parseInt(process.versions.node, 10) >= 22) {
-  stores["better-sqlite3"] = () => ({ ...onSqlite(require("better-sqlite3")()), orm: lockWithKnex });
-  stores["node-sqlite"] = () => onSqlite(new (require("node:sqlite").DatabaseSync)(":memory:"));
-}
+export const stores = {
+  postgres: onPostgres,
+  "better-sqlite3": () => ({ ...onSqlite(require("better-sqlite3")()), orm: lockWithKnex }),
+  "node-sqlite": () => onSqlite(new (require("node:sqlite").DatabaseSync)(":memory:")),
+};

@@ -87,11 +87,15 @@ const conditions = {
   },
 
   async OpenTelemetry() {
-    const { SpanKind } = require("@opentelemetry/api");
+    const { SpanKind, context, propagation, trace } = require("@opentelemetry/api");
+    const { AsyncLocalStorageContextManager } = require("@opentelemetry/context-async-hooks");
+    const { W3CTraceContextPropagator } = require("@opentelemetry/core");
     const { HttpInstrumentation } = require("@opentelemetry/instrumentation-http");
-    const { InMemorySpanExporter, NodeTracerProvider, SimpleSpanProcessor } = require("@opentelemetry/sdk-trace-node");
+    const { InMemorySpanExporter, SimpleSpanProcessor, TracerProvider } = require("@opentelemetry/sdk-trace");
     const exporter = new InMemorySpanExporter();
-    new NodeTracerProvider({ spanProcessors: [new SimpleSpanProcessor(exporter)] }).register();
+    context.setGlobalContextManager(new AsyncLocalStorageContextManager());
+    propagation.setGlobalPropagator(new W3CTraceContextPropagator());
+    trace.setGlobalTracerProvider(new TracerProvider({ spanProcessors: [new SimpleSpanProcessor({ exporter })] }));
     new HttpInstrumentation().enable();
 
     await request();
