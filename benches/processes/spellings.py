@@ -1,4 +1,4 @@
-"""Compares the CPU time for each spelling of one input with that for the plainest, and exits with 1 if a goal is missed."""
+"""Compares the CPU time for each spelling of one input with that for the plainest; a missed goal exits with 1."""
 
 import json
 import math
@@ -118,7 +118,7 @@ def trace_rows(setting: Bench, spans: int) -> list[Row]:
 
 
 def compare(setting: Bench, rows: list[Row]) -> bool:
-    """Prints the rows, and returns whether all reach their goals. They take turns, so that other load slows all alike."""
+    """Prints the rows, and returns whether all reach their goals. They take turns, so other load slows all alike."""
     rounds = [[measure(row.command, LIMIT, setting.scratch) for row in rows] for _ in range(RUNS)]
     for run in rounds[0]:
         if run.code != 0:
@@ -137,7 +137,9 @@ def main() -> None:
     options = arguments.parse_args()
     groups = {"check": history_rows, "analyze": trace_rows}
     with bench(options) as setting:
-        reached = [compare(setting, rows(setting, options.size)) for name, rows in groups.items() if options.only in name]
+        reached = [
+            compare(setting, rows(setting, options.size)) for name, rows in groups.items() if options.only in name
+        ]
     sys.exit(0 if all(reached) else 1)
 
 
