@@ -120,8 +120,11 @@ fn a_new_file_of_a_recorder_is_another_source_but_its_bytecode_is_not() {
 fn compiled_files() -> BTreeSet<PathBuf> {
     let root = Path::new(env!("CARGO_MANIFEST_DIR")).canonicalize().unwrap();
     let mut files = BTreeSet::new();
-    for entry in fs::read_dir(Path::new(env!("CARGO_BIN_EXE_causet")).with_file_name("deps")).unwrap() {
-        let library = entry.unwrap().path();
+    let entries = |folder: PathBuf| fs::read_dir(folder).into_iter().flatten().map(|entry| entry.unwrap().path());
+
+    // Cargo puts a library into build/PACKAGE/HASH/out.
+    let builds = entries(Path::new(env!("CARGO_BIN_EXE_causet")).with_file_name("build")).flat_map(entries);
+    for library in builds.flat_map(|build| entries(build.join("out"))) {
         let name = library.file_name().unwrap().to_str().unwrap();
         let Some(rest) = name.strip_prefix("libcauset").and_then(|name| name.strip_suffix(".rlib")) else { continue };
 
