@@ -7,7 +7,7 @@ const { execFileSync, spawnSync } = require("node:child_process");
 const fs = require("node:fs");
 const { tmpdir } = require("node:os");
 const { after, beforeEach, test } = require("node:test");
-const { setImmediate } = require("node:timers/promises");
+const { setImmediate, setTimeout } = require("node:timers/promises");
 const { ProxyTracerProvider, context, trace } = require("@opentelemetry/api");
 const { AsyncLocalStorageContextManager } = require("@opentelemetry/context-async-hooks");
 const { IORedisInstrumentation } = require("@opentelemetry/instrumentation-ioredis");
@@ -121,7 +121,10 @@ for (const [library, connect] of Object.entries(LIBRARIES)) {
 
   test(`${library}: binary values have the digest that Python gives them, and passwords are omitted`, async (context) => {
     const client = await connect(context);
-    await client.each(["set", "k", Buffer.from([0xff])], ["get", "k"]);
+    await client.each(["set", "k", Buffer.from([0xff])]);
+    // A read that overlaps the only write tests nothing, and the SDK rounds starts down to a millisecond.
+    await setTimeout(5);
+    await client.each(["get", "k"]);
     await assert.rejects(client.each(["auth", "ann", "hunter2"]));
 
     const statements = exporter.getFinishedSpans().flatMap((span) => span.attributes["db.query.text"] ?? []);
