@@ -234,7 +234,9 @@ for (const [condition, name] of Object.entries({ "an unrecorded driver": "node-s
 }
 
 test("jest finds no leak", () => {
-  assert.equal(gate(["jest", "--detectLeaks", "small.test"]).requests.length, 1);
+  // Hono is an ECMAScript module, which jest loads only with this option.
+  const script = 'NODE_OPTIONS="$NODE_OPTIONS --experimental-vm-modules" jest --detectLeaks small.test';
+  assert.equal(gate(["sh", "-c", script]).requests.length, 1);
 });
 
 test("coverage is the same as without the recorder", () => {
@@ -254,7 +256,7 @@ test("the launcher of node keeps the options and variables of a script", () => {
   assert.match(output, /own kept true/);
 });
 
-for (const condition of ["fake timers", "blocked sockets", "stubbed fs", "mock-fs", "an unhandled rejection", "process.exit"]) {
+for (const condition of ["fake timers", "blocked sockets", "stubbed fs", "a mocked file system", "an unhandled rejection", "process.exit"]) {
   test(`a request is recorded despite ${condition}`, () => {
     // The rejection is that of a failed statement, which is a finding.
     const hasFinding = condition === "an unhandled rejection";

@@ -26,7 +26,7 @@ const conditions = {
   },
 
   async "blocked sockets"() {
-    const nock = require("nock");
+    const nock = require("nock").default;
     nock.disableNetConnect();
     nock.enableNetConnect("127.0.0.1");
     await request();
@@ -37,13 +37,18 @@ const conditions = {
     await request();
   },
 
-  async "mock-fs"() {
-    const mockFs = require("mock-fs");
+  // mock-fs does this to the layer below node:fs, but fails to load on Node.js 26.
+  async "a mocked file system"() {
+    const binding = process.binding("fs");
+    const { open, writeBuffer } = binding;
+    const failing = (code) => () => {
+      throw Object.assign(new Error(code), { code });
+    };
     await request((response) => {
-      mockFs({});
+      Object.assign(binding, { open: failing("ENOENT"), writeBuffer: failing("EBADF") });
       response.end();
     });
-    mockFs.restore();
+    Object.assign(binding, { open, writeBuffer });
   },
 
   async "an unhandled rejection"() {

@@ -7,6 +7,5 @@ const { Hono } = require("hono");
 const { it } = globalThis.it ? globalThis : require("node:test");
 
 it("is served", () => {
-  // On Node.js 20, jest finds a leak in a test with a real Request and Response, also without the recorder.
   new Hono().get("/small", () => ({ status: 200 })).fetch({ method: "GET", url: "http://localhost/small" });
 });
