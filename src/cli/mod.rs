@@ -4,6 +4,7 @@
 //! [`Report`](causet_report::outcome::Report); `output.rs` writes it to the destinations of `--report`, and `exit.rs` derives
 //! the exit code from its verdict.
 
+#![allow(rustdoc::bare_urls, rustdoc::invalid_html_tags, reason = "the comments on arguments are the text of `--help`")]
 #![expect(clippy::disallowed_methods, reason = "the command line is where clocks and threads are")]
 
 mod address_space;

@@ -136,13 +136,14 @@ def check_large_values() -> None:
     with exporting_to(receiver) as server:
         server.set("warm", "up")
         receiver.next()
-        for number in range(12):
-            server.set(f"k{number}", "x" * 900_000)
+        # A longer value would be exported as its digest.
+        for number in range(180):
+            server.set(f"k{number}", "x" * 60_000)
         warnings = server.stop()
 
     resources = [resource for call in receiver.calls.queue for resource in call.request.resource_spans]
     spans = [span for resource in resources for scope in resource.scope_spans for span in scope.spans]
-    assert sum(span.ByteSize() > 900_000 for span in spans) == 12, warnings
+    assert sum(span.ByteSize() > 60_000 for span in spans) == 180, warnings
     assert "lost" not in warnings, warnings
 
 

@@ -1,7 +1,7 @@
 //! What distinguishes two groups of traces: calls that became slower, fail, are new or vanished, and the attributes of slow
 //! and failed traces.
 //!
-//! [`Calls`] counts the calls of a group by caller, callee and operation; [`changes`] compares two groups. The number of
+//! [`Calls`] counts the calls of a group by caller, callee and operation; `changes` compares two groups. The number of
 //! traces decides what is significant, not the number of calls: calls of one trace are not independent.
 
 mod added_ids;

@@ -148,13 +148,13 @@ pub struct Loaded {
     pub notes: Vec<(RemarkKind, String)>,
     /// For the pages of an export: whether the last one has a token for a further page.
     pub has_next_page: Option<bool>,
-    /// See [`Source::hits`].
+    /// See `Source::hits`.
     pub hits: Vec<HitsPage>,
-    /// See [`Source::omitted_result`].
+    /// See `Source::omitted_result`.
     pub omitted_result: Option<crate::OmittedResult>,
-    /// See [`Source::unread`].
+    /// See `Source::unread`.
     pub unread: Option<crate::outcome::Skip>,
-    /// See [`Source::unread_fields`].
+    /// See `Source::unread_fields`.
     pub unread_fields: Vec<crate::outcome::UnreadField>,
 }
 

@@ -8,7 +8,6 @@
 //! Earlier releases know both, so a cluster that is being upgraded can replicate them.
 
 use super::kv::{Datum, key_of};
-use crate::node::ClientOperation;
 use causet_checkers::history::Value;
 
 /// The operation. Its input is a list of Redis commands, as for a transaction.
@@ -34,7 +33,8 @@ pub(super) fn pairs(commands: &Value) -> Option<Vec<(String, Datum)>> {
 }
 
 /// The commands that an operation joins; `None` for any other operation.
-pub(crate) fn commands(operation: &ClientOperation) -> Option<&[Value]> {
+#[cfg(feature = "serve")]
+pub(crate) fn commands(operation: &crate::node::ClientOperation) -> Option<&[Value]> {
     if operation.function == JOINED_WRITES { operation.input.as_list() } else { None }
 }
 
