@@ -139,6 +139,36 @@ fn nesting_that_takes_exponential_time_is_not_parsed() {
 }
 
 #[test]
+fn a_dialects_own_syntax_requires_the_same_conditions_as_the_standard() {
+    let required = |system: &str, text: &str| {
+        let store = store(&[Span::statement(0, 0, system, text)]);
+        let mut reader = Statements::new(&store);
+        let template = reader.read(store.span(0)).unwrap().template;
+        format!("{:?}", reader.required_conditions(store.span(0), &template).unwrap())
+    };
+    let upsert = "INSERT INTO t (k) VALUES (1) ON CONFLICT (k)";
+
+    for [system, own, standard, other] in [
+        ["sqlite", "DELETE FROM t WHERE k IS NOT 1", "DELETE FROM t WHERE k <> 1", "DELETE FROM t WHERE k = 1"],
+        [
+            "postgresql",
+            "SELECT 1 FROM t JOIN u USING (k) AS j",
+            "SELECT 1 FROM t JOIN u USING (k)",
+            "SELECT 1 FROM t JOIN u USING (a)",
+        ],
+        [
+            "sqlite",
+            &format!("{upsert} WHERE b = 1 DO UPDATE SET a = 2"),
+            &format!("{upsert} DO UPDATE SET a = 2"),
+            &format!("{upsert} DO NOTHING"),
+        ],
+    ] {
+        assert_eq!(required(system, own), required(system, standard), "{own}");
+        assert_ne!(required(system, own), required(system, other), "{own}");
+    }
+}
+
+#[test]
 fn each_row_of_a_long_insert_keeps_its_values() {
     let rows: Vec<String> = (0..5_001).map(|row| format!("({row}, 'ä, ''{row}', now())")).collect();
     let text = format!(

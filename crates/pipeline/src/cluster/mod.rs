@@ -209,6 +209,7 @@ fn from_block<'a, T: Deserialize<'a>>(bytes: &'a [u8]) -> Result<T, String> {
     postcard::from_bytes(bytes).map_err(damaged)
 }
 
-fn damaged(error: impl std::fmt::Display) -> String {
-    format!("a damaged block from the cluster: {error}")
+/// The text of postcard's error is only the name of its variant, such as "Pop".
+fn damaged(_: impl std::error::Error) -> String {
+    "a block from the cluster is damaged or incomplete".to_owned()
 }

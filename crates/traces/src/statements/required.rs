@@ -442,7 +442,7 @@ fn test_of(term: &Expr) -> ColumnTest {
         | Expr::AllOp { compare_op: BinaryOperator::NotEq, .. } => ColumnTest::Differs,
         Expr::BinaryOp { op: BinaryOperator::Lt | BinaryOperator::LtEq, .. } => ColumnTest::Below,
         Expr::BinaryOp { op: BinaryOperator::Gt | BinaryOperator::GtEq, .. } => ColumnTest::Above,
-        Expr::In { target: InTarget::List(_), negated, .. }
+        Expr::In { negated, .. }
         | Expr::Between { negated, .. }
         | Expr::Like { negated, .. }
         | Expr::ILike { negated, .. } => ColumnTest::Matches.negated_if(*negated),
