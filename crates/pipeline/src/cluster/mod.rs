@@ -211,5 +211,5 @@ fn from_block<'a, T: Deserialize<'a>>(bytes: &'a [u8]) -> Result<T, String> {
 
 /// The text of postcard's error is only the name of its variant, such as "Pop".
 fn damaged(_: impl std::error::Error) -> String {
-    "a block from the cluster is damaged or incomplete".to_owned()
+    "a damaged block arrived from the cluster".to_owned()
 }
