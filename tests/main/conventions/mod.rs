@@ -225,6 +225,26 @@ fn a_write_that_is_not_understood_makes_only_its_key_unknown() {
 }
 
 #[test]
+fn binary_data_that_was_decoded_as_text_proves_nothing() {
+    let buffer = |byte: u8| format!(r#"{{"type":"Buffer","data":[{byte}]}}"#);
+    let (digest, checked) = ("sha256:a8100ae6aa1940d0b663bb31cd466142", "SET j 1 | GET j -> 1");
+    let cases = [
+        // The two values may differ, as may the two keys.
+        (Unknown, "SET k \u{fffd} | SET k \u{fffd} | GET k -> \u{fffd}".to_owned()),
+        (Unknown, "SET \u{fffd} a | SET \u{fffd} b | GET \u{fffd} -> a".to_owned()),
+        (Unknown, format!("GET k -> {} | GET k -> {}", buffer(254), buffer(255))),
+        (Unknown, format!("MGET j k -> [1,{}] | MGET j k -> [1,{}]", buffer(254), buffer(255))),
+        (Unknown, format!("SET k {digest} @causet.private=true | GET k -> {}", buffer(255))),
+        (Violated, "SET k \u{fffd} | SET k a | SET k b | GET k -> a".to_owned()),
+        (Violated, "MSET k \u{fffd} j 2 | GET j -> 1".to_owned()),
+        (Holds, "SET k \u{fffd} @causet.private=true | GET k -> \u{fffd} @causet.private=true".to_owned()),
+    ];
+    for (expected, text) in cases {
+        expect("database", command, &[(expected, &format!("{checked} | {text}"))]);
+    }
+}
+
+#[test]
 fn a_write_of_unknown_keys_makes_its_database_unknown() {
     for write in ["SET ? ?", "mset j [3 other arguments]", "EVALSHA 1f 0", "SWAPDB 0 1", " @op=DEL", "PING @batch=2"] {
         let found = result(&script(&format!("SET k a | {write} | GET k -> null"), command), &set("database"));

@@ -83,7 +83,7 @@ pub(super) fn extract(
     let unrecorded = if is_partial { Vec::new() } else { keyspace.unrecorded(&calls) };
     let (first, scope) = (out.drafts.len(), out.scope);
     out.is_cache = first == 0;
-    out.has_private_values = reader.store.key("causet.private").is_some();
+    out.has_private_values = reader.private.is_some();
     for call in
         releasing(calls).filter(|call| call.status != Status::Ok || scope.includes(reader.store.span(call.span)))
     {
@@ -124,21 +124,6 @@ fn doubt_repetitions(reader: &Reader<'_>, calls: &mut [ClientCall]) {
     }
 }
 
-/// The key of an operation.
-fn operation_key(effect: &Effect) -> Option<&str> {
-    if let Effect::Get { key, .. } = effect { Some(key) } else { effect.written_key() }
-}
-
-/// The words that certainly are keys.
-fn named_keys(effect: &Effect) -> impl Iterator<Item = &str> {
-    let others = match effect {
-        Effect::Expire { key, .. } | Effect::Exists { key, .. } => std::slice::from_ref(key),
-        Effect::Opaque { reach, .. } => &reach.keys[..],
-        _ => &[],
-    };
-    operation_key(effect).into_iter().chain(others.iter().map(String::as_str))
-}
-
 /// Only integers become numbers: `1.0` and `1.00` are different keys.
 fn key_value(key: Arc<str>) -> Value {
     key.parse().ok().filter(|number: &i64| number.to_string() == *key).map_or(Value::Str(key), Value::Int)
@@ -149,7 +134,7 @@ impl<'a> Keyspace<'a> {
         let servers = if is_partial { Servers::default() } else { Servers::new(reader, calls, names) };
         let mut homes: BTreeMap<Arc<str>, Vec<Home<'_>>> = BTreeMap::new();
         for call in calls {
-            for key in call.steps.iter().flat_map(|step| named_keys(&step.effect)) {
+            for key in call.steps.iter().flat_map(|step| step.effect.named_keys()) {
                 let known = homes.entry(key.into()).or_insert_with(|| Vec::with_capacity(1));
                 if let Some(home) = servers.home(names.server(call), key).map(|group| (group, names.database(call)))
                     && let Err(at) = known.binary_search(&home)
@@ -379,7 +364,7 @@ impl<'a> Keyspace<'a> {
     /// Doubts the keys whose reads all lack a response, and those that are used with and without the index of a database.
     fn unrecorded(&self, calls: &[ClientCall]) -> Vec<Doubt> {
         let steps = calls.iter().flat_map(|call| call.steps.iter().map(move |step| (call, step)));
-        let operations = steps.filter_map(|(call, step)| Some((call, step, operation_key(&step.effect)?)));
+        let operations = steps.filter_map(|(call, step)| Some((call, step, step.effect.operation_key()?)));
         let reads = operations
             .clone()
             .filter(|(call, step, _)| call.status == Status::Ok && matches!(step.effect, Effect::Get { .. }));

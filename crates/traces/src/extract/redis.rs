@@ -335,6 +335,21 @@ impl Effect {
         }
     }
 
+    /// The key of its operation.
+    pub(super) fn operation_key(&self) -> Option<&str> {
+        if let Self::Get { key, .. } = self { Some(key) } else { self.written_key() }
+    }
+
+    /// The words that certainly are keys.
+    pub(super) fn named_keys(&self) -> impl Iterator<Item = &str> {
+        let others = match self {
+            Self::Expire { key, .. } | Self::Exists { key, .. } => std::slice::from_ref(key),
+            Self::Opaque { reach, .. } => &reach.keys[..],
+            _ => &[],
+        };
+        self.operation_key().into_iter().chain(others.iter().map(String::as_str))
+    }
+
     /// Whether what it writes or returns depends on the value before it.
     pub(super) fn reads_and_writes(&self) -> bool {
         matches!(self, Self::Update { .. }) || matches!(self, Self::Put { options, .. } if !options.is_plain())
