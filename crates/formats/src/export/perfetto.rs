@@ -1,4 +1,4 @@
-//! `perfetto`: Chrome's trace event JSON, for ui.perfetto.dev and chrome://tracing. `traces/chrome.rs` reads it.
+//! `perfetto`: Chrome's trace event JSON, for ui.perfetto.dev and chrome://tracing. `traces/chrome/` reads it.
 //!
 //! Slices on one track must nest, but spans of one process can overlap. Each process therefore gets as many tracks as
 //! its spans need, and a span is placed on its parent's track if it fits.

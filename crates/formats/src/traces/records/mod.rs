@@ -4,6 +4,7 @@
 
 mod collector_debug;
 mod dotnet;
+pub(crate) mod known;
 mod legacy;
 mod listed;
 pub(crate) mod mapping;

@@ -1,5 +1,6 @@
 //! Stores a record whose fields have [known roles](super::roles) like a span of OTLP.
 
+use super::known::KnownSpan;
 use super::listed::Unlisted;
 use super::mapping::Declared;
 use super::outcome::{Indicator, OutcomeFields, is_defined};
@@ -40,6 +41,18 @@ pub(crate) enum Place {
 impl From<At> for Place {
     fn from(at: At) -> Self {
         Self::Line(at)
+    }
+}
+
+impl Place {
+    fn sink(self, into: &mut Reading) -> Sink<'_> {
+        let mut sink = match self {
+            Self::Line(at) => Sink::of_document(into, at.byte, at.line),
+            Self::Row(row) => Sink::of_row(into, row),
+        };
+        sink.place.lists = &[];
+        sink.omits_zero_ids = false;
+        sink
     }
 }
 
@@ -100,7 +113,15 @@ impl SpanRecords {
         self.add_record(place, record, (process, None), into);
     }
 
-    /// The same for a row whose cells are text.
+    /// Stores a span whose fields have known roles, or reports why not.
+    pub(crate) fn add_known(&mut self, at: At, span: &KnownSpan, into: &mut Reading) {
+        let mut sink = Place::from(at).sink(into);
+        if let Err(reason) = self.store(&span.by_role(), (None, &Declared::default()), &mut sink) {
+            sink.skip(format!("span skipped: {reason}"));
+        }
+    }
+
+    /// Stores a row whose cells are text, or reports why not.
     pub(super) fn add_row(&mut self, at: At, row: &Value, header: &Header, into: &mut Reading) {
         self.add_record(at.into(), row, (None, Some(header)), into);
     }
@@ -152,12 +173,7 @@ impl SpanRecords {
             into.ignored.logs += 1;
             return;
         };
-        let mut sink = match place {
-            Place::Line(at) => Sink::of_document(into, at.byte, at.line),
-            Place::Row(row) => Sink::of_row(into, row),
-        };
-        sink.place.lists = &[];
-        sink.omits_zero_ids = false;
+        let mut sink = place.sink(into);
         let typed = header.map_or_else(|| Ok(record.clone()), |header| typed(&record, header));
         let stored = typed.and_then(|typed| {
             let found = Found::of(&typed);
