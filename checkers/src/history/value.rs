@@ -80,8 +80,19 @@ impl Value {
 
     /// A map; if a key is repeated, the last value wins, as in JSON.
     pub fn map(pairs: impl IntoIterator<Item = (Value, Value)>) -> Self {
-        let sorted: std::collections::BTreeMap<Value, Value> = pairs.into_iter().collect();
-        Self::Map(sorted.into_iter().collect())
+        Self::sorted_map(pairs.into_iter().collect())
+    }
+
+    fn sorted_map(mut pairs: Vec<(Value, Value)>) -> Self {
+        pairs.sort_by(|(one, _), (other, _)| one.cmp(other));
+        pairs.dedup_by(|later, kept| {
+            let is_repeated = later.0 == kept.0;
+            if is_repeated {
+                std::mem::swap(later, kept);
+            }
+            is_repeated
+        });
+        Self::Map(pairs.into())
     }
 
     /// Whether this is [`Value::Nil`].

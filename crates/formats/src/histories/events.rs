@@ -36,6 +36,33 @@ pub(super) struct Event {
     pub(super) fields: Value,
 }
 
+/// An event that waits until it is known whether values are `[key value]`. If they are, all events wait until the end.
+struct HeldEvent {
+    event: Event,
+    /// Whether its key and its value were such a pair. Apart, they need no memory of their own.
+    is_split: bool,
+}
+
+impl HeldEvent {
+    fn split(mut event: Event) -> Self {
+        let has_tuple = event.key.is_none() && matches!(event.kind, Kind::Invoke | Kind::Ok);
+        if has_tuple && let Some((key, value)) = event.value.as_pair() {
+            event.key = Some(key.clone());
+            event.value = value.clone();
+            return Self { event, is_split: true };
+        }
+        Self { event, is_split: false }
+    }
+
+    fn whole(self) -> Event {
+        let Self { mut event, is_split } = self;
+        if is_split {
+            event.value = Value::list([event.key.take().unwrap_or_default(), event.value]);
+        }
+        event
+    }
+}
+
 /// Builds a history from events; they must be pushed in history order.
 pub(super) struct Events {
     /// By process: the parts of the key of its open call, if that has several.
@@ -44,7 +71,7 @@ pub(super) struct Events {
     tuples: Option<bool>,
     /// Whether there was an invocation; a history of transactions may have only completions.
     invoked: bool,
-    held: Vec<Event>,
+    held: Vec<HeldEvent>,
     calls: Calls,
     /// Events that may be mere messages: `:info` without a value, of a process that has called nothing.
     messages: Vec<Event>,
@@ -116,9 +143,11 @@ impl Events {
             self.tuples = Some(false);
         }
         self.invoked |= event.kind == Kind::Invoke;
-        if self.tuples.is_none() || !self.invoked {
-            self.held.push(event);
-            return;
+        if !self.invoked {
+            return self.held.push(HeldEvent { event, is_split: false });
+        }
+        if self.tuples.is_none() {
+            return self.held.push(HeldEvent::split(event));
         }
         self.release(into);
         self.feed(event, into);
@@ -148,9 +177,9 @@ impl Events {
     pub(super) fn finish(mut self, into: &mut Reading) {
         if !self.invoked
             && !self.held.is_empty()
-            && self.held.iter().all(|event| is_transaction(&event.value) || is_init(event))
+            && self.held.iter().all(|HeldEvent { event, .. }| is_transaction(&event.value) || is_init(event))
         {
-            return completions_alone(std::mem::take(&mut self.held), into);
+            return completions_alone(self.held.into_iter().map(HeldEvent::whole), into);
         }
         self.tuples.get_or_insert(true);
         self.release(into);
@@ -167,7 +196,8 @@ impl Events {
     }
 
     fn release(&mut self, into: &mut Reading) {
-        for event in std::mem::take(&mut self.held) {
+        for held in std::mem::take(&mut self.held) {
+            let event = if self.tuples == Some(true) { held.event } else { held.whole() };
             self.feed(event, into);
         }
     }
@@ -409,7 +439,7 @@ pub(super) fn without_results(steps: &[Value]) -> Value {
 
 /// Builds a history from transactions without invocations, as in Elle's examples. Each call is assumed to start when
 /// the previous transaction of its process returned.
-fn completions_alone(events: Vec<Event>, into: &mut Reading) {
+fn completions_alone(events: impl Iterator<Item = Event>, into: &mut Reading) {
     let mut returned: HashMap<Arc<str>, i64> = HashMap::new();
     let mut start = 0;
     for (now, event) in (1_i64..).zip(events) {

@@ -17,6 +17,7 @@ use super::strings::Strings;
 use super::values::Bad;
 use crate::options::MAX_DEPTH;
 use causet_checkers::history::Value;
+use smallvec::SmallVec;
 use std::borrow::Cow;
 
 /// Room for the fields of one of Jepsen's operations.
@@ -61,7 +62,8 @@ pub(crate) struct Parser<'a> {
     /// The column in which the form begins.
     column: usize,
     pub(crate) keywords: &'a mut Strings,
-    frames: Vec<Frame>,
+    /// An operation is a map with a list in it.
+    frames: SmallVec<Frame, 2>,
     containers: usize,
     pub(crate) max_depth: usize,
 }
@@ -69,7 +71,7 @@ pub(crate) struct Parser<'a> {
 impl<'a> Parser<'a> {
     #[inline]
     pub(crate) fn new(bytes: &'a [u8], last: bool, column: usize, keywords: &'a mut Strings) -> Self {
-        Self { bytes, at: 0, last, column, keywords, frames: Vec::new(), containers: 0, max_depth: MAX_DEPTH }
+        Self { bytes, at: 0, last, column, keywords, frames: SmallVec::new(), containers: 0, max_depth: MAX_DEPTH }
     }
 
     pub(crate) fn consumed(&self) -> usize {

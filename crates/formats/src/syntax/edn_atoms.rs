@@ -6,6 +6,9 @@ use crate::stream::encoding::WRONG_ENCODING;
 use causet_checkers::history::Value;
 use std::borrow::Cow;
 
+/// Longer texts seldom repeat.
+const MAX_SHARED_BYTES: usize = 32;
+
 impl<'a> Parser<'a> {
     /// A word and its end.
     pub(super) fn token(&self, start: usize) -> Result<(&'a str, usize), Stop> {
@@ -121,7 +124,9 @@ impl<'a> Parser<'a> {
             at += length + 1;
             if rest[length] == b'"' {
                 self.at = at;
-                return Ok(Value::str(&text));
+                // Keys repeat as keywords do. A text with a colon is not shared, or it would pass for a valid keyword.
+                let is_shared = text.len() <= MAX_SHARED_BYTES && !text.starts_with(':');
+                return Ok(if is_shared { Value::Str(self.keywords.get(&text)) } else { Value::str(&text) });
             }
             let (character, width) = self.escape(at)?;
             text.to_mut().push(character);
