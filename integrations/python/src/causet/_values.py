@@ -7,6 +7,9 @@ import math
 import reprlib
 from collections.abc import Mapping, Set
 
+# `json.dumps` with options makes a new encoder for each value.
+_dump = json.JSONEncoder(ensure_ascii=False, allow_nan=False, separators=(",", ":")).encode
+
 
 class RecordingError(Exception):
     """The recorder was misused, or got a value that it can't record. Such a history is never checked."""
@@ -14,16 +17,17 @@ class RecordingError(Exception):
 
 def encode(value: object) -> str:
     """Returns the value as JSON text, which later changes of the value do not affect."""
+    if value is None:
+        return "null"
     try:
-        text = _dump(_plain(value))
+        # Most values are integers or text. A subclass, such as an enum, may be spelled differently.
+        if type(value) is int:
+            return str(value)
+        text = _dump(value if type(value) is str else _plain(value))
         text.encode()  # Fails for a lone surrogate.
     except (ValueError, RecursionError) as error:
         raise RecordingError(f"can't record this {type(value).__name__}: {error}") from error
     return text
-
-
-def _dump(plain: object) -> str:
-    return json.dumps(plain, ensure_ascii=False, allow_nan=False, separators=(",", ":"))
 
 
 def _plain(value: object) -> object:
