@@ -23,6 +23,10 @@ pub const EXPIRE: &str = "EXPIRE";
 /// A script, or a write that the model lacks.
 pub const UNKNOWN_WRITE: &str = "unknown write";
 
+/// The hooks record a longer or binary value as a digest.
+pub const MAX_RECORDED_BYTES: usize = 512;
+pub const DIGEST_PREFIX: &str = "sha256:";
+
 /// By how much the clocks of two hosts may differ unnoticed, if the user has stated no bound.
 pub(crate) const PLAUSIBLE_SKEW_NANOS: i64 = 100_000_000;
 

@@ -225,22 +225,45 @@ fn a_write_that_is_not_understood_makes_only_its_key_unknown() {
 }
 
 #[test]
-fn binary_data_that_was_decoded_as_text_proves_nothing() {
+fn binary_data_is_compared_exactly_or_not_at_all() {
     let buffer = |byte: u8| format!(r#"{{"type":"Buffer","data":[{byte}]}}"#);
     let (digest, checked) = ("sha256:a8100ae6aa1940d0b663bb31cd466142", "SET j 1 | GET j -> 1");
     let cases = [
         // The two values may differ, as may the two keys.
         (Unknown, "SET k \u{fffd} | SET k \u{fffd} | GET k -> \u{fffd}".to_owned()),
         (Unknown, "SET \u{fffd} a | SET \u{fffd} b | GET \u{fffd} -> a".to_owned()),
-        (Unknown, format!("GET k -> {} | GET k -> {}", buffer(254), buffer(255))),
-        (Unknown, format!("MGET j k -> [1,{}] | MGET j k -> [1,{}]", buffer(254), buffer(255))),
-        (Unknown, format!("SET k {digest} @causet.private=true | GET k -> {}", buffer(255))),
+        (Violated, format!("GET k -> {} | GET k -> {}", buffer(254), buffer(255))),
+        (Violated, format!("MGET j k -> [1,{}] | MGET j k -> [1,{}]", buffer(254), buffer(255))),
+        (Holds, format!("SET k {digest} @causet.private=true | GET k -> {}", buffer(255))),
+        (Unknown, format!("SET k \u{fffd} | GET k -> {}", buffer(255))),
+        (Holds, format!(r#"SET k "\xff" | GET k -> {} | APPEND k "\xfe" -> 2"#, buffer(255))),
+        (Violated, format!(r#"SET k "\xff" | SET "\x6b" "\xfe" | GET k -> {}"#, buffer(255))),
+        (Unknown, "GET k -> {\"a\":[\"\u{fffd}\"]} | GET k -> {\"a\":[\"\u{fffd}\"]}".to_owned()),
+        (
+            Unknown,
+            format!("SET {digest} a @causet.private=true | SET \u{fffd} b | GET {digest} -> b @causet.private=true"),
+        ),
         (Violated, "SET k \u{fffd} | SET k a | SET k b | GET k -> a".to_owned()),
         (Violated, "MSET k \u{fffd} j 2 | GET j -> 1".to_owned()),
         (Holds, "SET k \u{fffd} @causet.private=true | GET k -> \u{fffd} @causet.private=true".to_owned()),
     ];
     for (expected, text) in cases {
         expect("database", command, &[(expected, &format!("{checked} | {text}"))]);
+    }
+}
+
+#[test]
+fn a_long_value_equals_its_digest_from_another_client() {
+    let (long, digest) = ("x".repeat(513), "sha256:35ade0090e64e74d6ad04204009c23a4 @causet.private=true");
+    let other = "y".repeat(513);
+    let cases = [
+        (Holds, format!("SET k {long} | GET k -> {digest} | GET k -> {long}")),
+        (Holds, format!("SET k {digest} | GET k -> {long}")),
+        (Violated, format!("SET k {long} | SET k {other} | GET k -> {digest}")),
+        (Violated, format!("SET k {other} | SET k {digest} | GET k -> {other}")),
+    ];
+    for (expected, text) in cases {
+        expect("database", command, &[(expected, &text)]);
     }
 }
 

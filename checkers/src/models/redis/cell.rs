@@ -3,7 +3,8 @@
 //! A state is a value and the earliest time at which it may vanish. Clients retry a command inside one span, and record only the
 //! last reply. So a refused `SET NX` may have stored its value, and `INCRBY` and `APPEND` may have been applied several times.
 
-use super::content::{Content, DIGEST_PREFIX};
+use super::content::Content;
+use crate::history::commands::DIGEST_PREFIX;
 use crate::history::{OPEN, Value};
 
 /// Which attempts of `INCRBY` and `APPEND` may have been applied besides the recorded one.

@@ -1,13 +1,9 @@
 //! What is known about the value of a key, and what `INCRBY` and `APPEND` make of it.
 
 use crate::history::Value;
-use crate::history::commands::stored;
+use crate::history::commands::{DIGEST_PREFIX, MAX_RECORDED_BYTES, stored};
 use std::ops::RangeInclusive;
 use std::sync::Arc;
-
-/// The hooks record a longer or binary value as a digest.
-const MAX_RECORDED_BYTES: i64 = 512;
-pub(super) const DIGEST_PREFIX: &str = "sha256:";
 
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub(super) enum Content {
@@ -95,7 +91,7 @@ impl Content {
 
         if let (Some(head), Some(tail), Some(length)) = (head, &tail, length) {
             let attempts = attempts(i128::from(length) - head.len() as i128, added.into())?;
-            if length <= MAX_RECORDED_BYTES {
+            if length <= MAX_RECORDED_BYTES as i64 {
                 return Some(Self::Known(stored(&(head + &tail.repeat(attempts as usize)))));
             }
         }

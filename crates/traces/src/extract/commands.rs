@@ -1,9 +1,10 @@
 //! The commands in the span of a Redis, Valkey or Memcached client: one, or those of a pipeline or transaction.
 
 use super::Reader;
+use super::digests::doubt_garbled;
 use super::redis::Effect;
 use crate::semconv;
-use crate::statements::redis::{CommandLine, SpanCommands};
+use crate::statements::redis::{CommandLine, SpanCommands, text_or_digest};
 use crate::store::{Any, StatusCode, StoredSpan};
 use causet_checkers::history::commands::parsed;
 use causet_checkers::history::{Status, Value};
@@ -128,7 +129,7 @@ impl Reader<'_> {
         let mut steps = steps(&lines, output, is_batch, system == "memcached", names);
         // Causet's hooks record binary data as digests, so a replacement character of theirs is the application's own.
         if super::find(span, self.private).is_none() {
-            doubt_garbled(&mut steps);
+            doubt_garbled(&mut steps, self.private.is_some());
         }
         let is_wrapped = matches!(&lines[..], [first, inner @ .., last]
             if first.name == "MULTI" && last.name == "EXEC" && inner.iter().all(|line| line.name != "EXEC"));
@@ -211,7 +212,7 @@ impl Reader<'_> {
 
     fn response(&self, any: Any) -> Value {
         match any {
-            Any::Bytes(id) => text_or_garbled(self.store.attributes().bytes(id)),
+            Any::Bytes(id) => Value::str(&text_or_digest(self.store.attributes().bytes(id).to_vec())),
             // The rules of Redis decide which spellings of a stored value are equal.
             any => decode_buffers(self.value_by(any, &|text| (self.parse)(text).unwrap_or_else(|| Value::str(text)))),
         }
@@ -261,34 +262,12 @@ fn decode_buffers(value: Value) -> Value {
         Value::Map(pairs) => match &pairs[..] {
             [(_, Value::List(data)), (_, kind)] if kind.as_str() == Some("Buffer") => {
                 let bytes: Option<Vec<u8>> = data.iter().map(|byte| u8::try_from(byte.as_int()?).ok()).collect();
-                bytes.map_or(value.clone(), |bytes| text_or_garbled(&bytes))
+                bytes.map_or(value.clone(), |bytes| Value::str(&text_or_digest(bytes)))
             }
             _ => value.clone(),
         },
         _ => value,
     }
-}
-
-/// Binary data has no text that a statement could match, so it gets one that [`doubt_garbled`] finds.
-fn text_or_garbled(bytes: &[u8]) -> Value {
-    Value::str(str::from_utf8(bytes).unwrap_or("\u{fffd}"))
-}
-
-/// Doubts the commands whose keys or values a decoder has garbled: it puts U+FFFD for all invalid bytes, which makes different ones equal.
-fn doubt_garbled(steps: &mut [CommandEffect]) {
-    let is_doubted = |step: &CommandEffect| {
-        let argument = match &step.effect {
-            Effect::Put { value, .. } | Effect::Update { argument: Some(value), .. } => Some(&**value),
-            _ => None,
-        };
-        let response = step.response.as_ref().and_then(Value::as_str);
-        step.effect.named_keys().chain(argument).chain(response).any(is_garbled)
-    };
-    doubt_steps(steps, is_doubted, "has binary data that was recorded as text");
-}
-
-fn is_garbled(text: &str) -> bool {
-    text.contains(char::REPLACEMENT_CHARACTER)
 }
 
 /// The command of a span without a statement; `None` for other work of the client, such as connecting.

@@ -4,6 +4,7 @@
 //! objects share the key.
 
 use super::commands::{ClientCall, CommandEffect, Names, span_name};
+use super::digests::unify_long_values;
 use super::extraction::nanos;
 use super::loopback::{LocalUse, local_host};
 use super::redis::{Effect, NOT_MODELED, REDACTED, Reach};
@@ -74,6 +75,9 @@ pub(super) fn extract(
     reader.remove_resent(&mut calls);
     out.unselected += selections.apply(&mut calls);
     doubt_repetitions(reader, &mut calls);
+    if reader.private.is_some() {
+        unify_long_values(&mut calls);
+    }
     presence.review(&mut calls);
     local_servers.add(reader, &calls, is_partial);
     let host_groups = if is_partial { None } else { std::mem::take(local_servers).groups() };

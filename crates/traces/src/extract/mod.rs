@@ -9,6 +9,7 @@ mod clusters;
 mod commands;
 mod database;
 mod declarations;
+mod digests;
 mod extraction;
 mod loopback;
 mod losses;

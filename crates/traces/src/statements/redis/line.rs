@@ -3,6 +3,7 @@
 //! The text follows the syntax of `redis-cli`. Instrumentations redact arguments as `?`, or replace the last ones by
 //! `[2 other arguments]`.
 
+use super::binary::text_or_digest;
 use super::catalog::CommandClass;
 
 /// A statement of at least this length that ends with `...` was truncated.
@@ -98,24 +99,51 @@ fn words(text: &str) -> Vec<Option<String>> {
 
 /// The quoted word at the start of a text, and the rest of the text.
 fn quoted(text: &str) -> Option<(String, &str)> {
-    let quote = text.chars().next().filter(|c| ['"', '\''].contains(c))?;
-    let mut word = String::new();
-    let mut chars = text[1..].chars();
-    loop {
-        match chars.next()? {
-            c if c == quote => break,
-            '\\' => match (quote, chars.next()?) {
-                (_, c) if c == quote => word.push(c),
-                ('"', '\\') => word.push('\\'),
-                ('"', 'n') => word.push('\n'),
-                ('"', 'r') => word.push('\r'),
-                ('"', 't') => word.push('\t'),
-                (_, other) => word.extend(['\\', other]),
-            },
-            c => word.push(c),
-        }
+    let quote = text.bytes().next().filter(|first| b"\"'".contains(first))?;
+    let mut word = Vec::new();
+    let mut rest = &text.as_bytes()[1..];
+    while *rest.first()? != quote {
+        let length = match escape(rest, quote) {
+            Some(Escape { byte, length }) => {
+                word.push(byte);
+                length
+            }
+            None => {
+                // An unknown escape stays as it is.
+                let length = if rest[0] == b'\\' { 2 } else { 1 };
+                word.extend_from_slice(rest.get(..length)?);
+                length
+            }
+        };
+        rest = &rest[length..];
     }
-    Some((word, chars.as_str()))
+    Some((text_or_digest(word), &text[text.len() - rest.len() + 1..]))
+}
+
+/// A byte, and the length of the text that spells it.
+struct Escape {
+    byte: u8,
+    length: usize,
+}
+
+/// The escape at the start of a text. In single quotes, only the quote has one.
+fn escape(text: &[u8], quote: u8) -> Option<Escape> {
+    let byte = match text.strip_prefix(b"\\")? {
+        [next, ..] if *next == quote => quote,
+        _ if quote == b'\'' => return None,
+        [b'x', high, low, ..] => {
+            let number = char::from(*high).to_digit(16)? * 16 + char::from(*low).to_digit(16)?;
+            return Some(Escape { byte: number as u8, length: 4 });
+        }
+        [b'\\', ..] => b'\\',
+        [b'n', ..] => b'\n',
+        [b'r', ..] => b'\r',
+        [b't', ..] => b'\t',
+        [b'a', ..] => 0x07,
+        [b'b', ..] => 0x08,
+        _ => return None,
+    };
+    Some(Escape { byte, length: 2 })
 }
 
 #[cfg(test)]
@@ -129,6 +157,8 @@ mod tests {
             ("set k 'a b'", vec![some("k"), some("a b")]),
             (r#"SET k "a\"\n""#, vec![some("k"), some("a\"\n")]),
             ("SET k \"?\" ?", vec![some("k"), some("?"), None]),
+            (r#"SET "\x6b" "\xc3\xA9é\xz\é\\x41" '\x41\''"#, vec![some("k"), some(r"éé\xz\é\x41"), some(r"\x41'")]),
+            (r#"SET k "\xff""#, vec![some("k"), some("sha256:a8100ae6aa1940d0b663bb31cd466142")]),
             ("SET k 'open", vec![some("k"), some("'open")]),
             ("set k [2 other arguments]", vec![some("k"), None, None]),
             (&format!("SET k {}...", "x".repeat(300)), vec![some("k"), None, None]),
