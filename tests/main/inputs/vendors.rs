@@ -212,6 +212,27 @@ fn chrome_slices_nest_by_thread_and_by_id() {
 }
 
 #[test]
+fn a_chrome_event_is_read_alike_wherever_it_stands() {
+    let plain = r#"{"ph":"X","name":"plain","pid":1,"tid":2,"ts":1,"dur":1}"#;
+    let at_both_ends =
+        |event: &str| [format!("[{event},\n{plain}]"), format!("[{plain},\n{event}]")].map(|text| read(&text));
+
+    for (fields, reason) in
+        [(r#""dur":null"#, "expected microseconds in `dur`"), (r#""x":1,"x":1"#, "duplicate field `x`")]
+    {
+        for data in at_both_ends(&format!(r#"{{"ph":"X","pid":1,"tid":1,"ts":5,{fields}}}"#)) {
+            assert!(content(&data).unwrap_err().contains(reason), "{fields}");
+        }
+    }
+
+    let ids = json!({"traceId": format!("{:032x}", 7), "spanId": format!("{:016x}", 8)});
+    for data in at_both_ends(&json!({"ph": "X", "Name": "own", "pid": 1, "ts": 5, "Dur": 2, "args": ids}).to_string()) {
+        let span = data.spans.iter().find(|span| span.name_text() == "own").unwrap();
+        assert_eq!((span.trace_id(), span.id(), span.duration()), (7, 8, 2_000));
+    }
+}
+
+#[test]
 fn a_timeline_that_was_converted_has_its_ids_and_times() {
     let original = read(std::fs::read("testdata/field/sources/flag.csv").unwrap());
     let timeline = encoded("perfetto", &original.spans);

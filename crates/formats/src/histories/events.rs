@@ -39,7 +39,7 @@ pub(super) struct Event {
 /// An event that waits until it is known whether values are `[key value]`. If they are, all events wait until the end.
 struct HeldEvent {
     event: Event,
-    /// Whether its key and its value were such a pair. Apart, they need no memory of their own.
+    /// Whether its key and its value were such a pair. Splitting frees the list that held it.
     is_split: bool,
 }
 

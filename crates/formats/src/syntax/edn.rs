@@ -62,7 +62,7 @@ pub(crate) struct Parser<'a> {
     /// The column in which the form begins.
     column: usize,
     pub(crate) keywords: &'a mut Strings,
-    /// An operation is a map with a list in it.
+    /// Two are inline, enough for a map with a list in it.
     frames: SmallVec<Frame, 2>,
     containers: usize,
     pub(crate) max_depth: usize,

@@ -124,7 +124,7 @@ impl<'a> Parser<'a> {
             at += length + 1;
             if rest[length] == b'"' {
                 self.at = at;
-                // Keys repeat as keywords do. A text with a colon is not shared, or it would pass for a valid keyword.
+                // Keys repeat as keywords do. A text that begins with a colon would pass for a valid keyword.
                 let is_shared = text.len() <= MAX_SHARED_BYTES && !text.starts_with(':');
                 return Ok(if is_shared { Value::Str(self.keywords.get(&text)) } else { Value::str(&text) });
             }

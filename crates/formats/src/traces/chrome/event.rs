@@ -4,7 +4,19 @@ use crate::syntax::strings::Strings;
 use crate::syntax::values::{Bad, Json};
 use crate::text::names::{field, fields};
 use causet_checkers::history::Value;
+use smallvec::SmallVec;
 use std::borrow::Cow;
+
+const USUAL_FIELDS: usize = 16;
+
+/// An object that is left to the reader of records, which says what is wrong with it.
+struct Unusual;
+
+impl From<Bad> for Unusual {
+    fn from(_: Bad) -> Self {
+        Self
+    }
+}
 
 /// An event as it was recorded. A field that it lacks is null.
 #[derive(Default)]
@@ -15,7 +27,8 @@ pub(super) struct TraceEvent {
     pub(super) process: Value,
     pub(super) thread: Value,
     pub(super) time: Value,
-    pub(super) duration: Value,
+    /// A slice without one has not ended, whereas null is an error.
+    pub(super) duration: Option<Value>,
     pub(super) arguments: Value,
     /// Whether a flow ends in the slice around it (`e`), or in the next one.
     pub(super) binding_point: Value,
@@ -38,19 +51,22 @@ impl TraceEvent {
         event
     }
 
-    /// `None` if the object is cut off or malformed, or repeats a field. The reader of records then says what is wrong.
+    /// `None` if the object is cut off or malformed, repeats a field, or has very many. The reader of records then takes it.
     pub(super) fn parse(json: &mut Json<'_>, strings: &mut Strings) -> Option<Self> {
-        let (mut event, mut is_repeated) = (Self::default(), false);
+        let (mut event, mut names) = (Self::default(), SmallVec::<Cow<'_, str>, USUAL_FIELDS>::new());
         let parsed = json.object(|name, json| {
-            let value =
-                if json.peek() == Some(b'"') { Value::Str(strings.get(&json.string()?)) } else { json.value()? };
+            if names.len() == USUAL_FIELDS || names.contains(&name) {
+                return Err(Unusual);
+            }
+            let is_text = json.peek() == Some(b'"');
+            let value = if is_text { Value::Str(strings.get(&json.string()?)) } else { json.value()? };
             if let Some(slot) = event.slot(&name) {
-                is_repeated |= !slot.is_nil();
                 *slot = value;
             }
-            Ok::<(), Bad>(())
+            names.push(name);
+            Ok(())
         });
-        (parsed.is_ok() && !is_repeated).then_some(event)
+        parsed.ok().map(|()| event)
     }
 
     fn slot(&mut self, name: &str) -> Option<&mut Value> {
@@ -62,12 +78,15 @@ impl TraceEvent {
             "pid" => &mut self.process,
             "tid" => &mut self.thread,
             "ts" => &mut self.time,
-            "dur" => &mut self.duration,
+            "dur" => self.duration.insert(Value::Nil),
             "args" => &mut self.arguments,
             "bp" => &mut self.binding_point,
             "scope" => &mut self.scope,
             "id" => &mut self.id,
             "id2" => &mut self.scoped_id,
+            _ if name.bytes().any(|letter| letter.is_ascii_uppercase()) => {
+                return self.slot(&name.to_ascii_lowercase());
+            }
             _ => return None,
         })
     }

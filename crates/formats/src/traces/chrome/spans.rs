@@ -4,7 +4,7 @@ use super::event::text;
 use super::timeline::{FlowStep, Item, ItemKind, Nesting, Timeline, Track};
 use crate::Reading;
 use crate::statistics::fnv1a;
-use crate::text::names::fields;
+use crate::text::names::{field, fields};
 use crate::traces::records::Draft;
 use crate::traces::records::known::KnownSpan;
 use crate::traces::records::span::SpanRecords;
@@ -72,7 +72,7 @@ fn as_text(value: &Value) -> Value {
 }
 
 fn argument<'i>(item: &'i Item, name: &str) -> Option<&'i Value> {
-    fields(&item.arguments).find(|(own, _)| *own == name).map(|(_, value)| value)
+    field(&item.arguments, name)
 }
 
 /// By item; empty for all but slices.
@@ -121,13 +121,12 @@ fn contents(timeline: &Timeline, nesting: &Nesting, ids: &[SpanIds], origin: i64
         };
 
         // `convert` also draws the way from a parent.
-        if ids[slice].are_recorded && point.name.as_str() == Some("parent") {
-            continue;
-        }
+        let is_from_parent = ids[slice].are_recorded && point.name.as_str() == Some("parent");
         let flow = (text(&point.category), text(&point.name), identity);
         if let Some(from) = latest_slices.insert(flow, slice)
             && *step != FlowStep::Start
             && from != slice
+            && !is_from_parent
         {
             let mut link = Draft::default();
             link.set("traceId", ids[from].trace.clone());

@@ -116,11 +116,11 @@ impl Timeline {
                 self.open.entry(track).or_default().push(self.items.len());
                 slice(None)
             }
-            "X" if event.duration.is_nil() => slice(None),
-            "X" => {
-                let duration = nanoseconds(&event.duration, "dur")?;
+            "X" if let Some(duration) = &event.duration => {
+                let duration = nanoseconds(duration, "dur")?;
                 slice((duration >= 0).then(|| start.saturating_add(duration)))
             }
+            "X" => slice(None),
             "s" => flow(FlowStep::Start),
             "f" if text(&event.binding_point) != "e" => flow(FlowStep::BeforeSlice),
             "t" | "f" => flow(FlowStep::Enclosed),
