@@ -13,7 +13,7 @@ INTEGRATIONS = Path(__file__).resolve().parents[2] / "integrations"
 LIMIT_SECONDS = 120
 RUNS = 5
 
-# Each program takes the number of its operations or requests. With a second argument, it uses Causet's recorder.
+# Each program takes the number of its operations or requests. With a second argument, the first two use a recorder.
 PYTHON_HISTORY = """
 import json, sys, time
 
