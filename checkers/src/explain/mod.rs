@@ -35,8 +35,13 @@ pub fn words(history: &History, index: u32) -> String {
     }
     let mut words = String::with_capacity(name.len() + 32);
     words.push_str(name);
-    let mut add =
-        |before: &str, value: &Value| write!(words, "{before}{}", brief(value)).expect("a String takes everything");
+    let mut add = |before: &str, value: &Value| {
+        words.push_str(before);
+        match value {
+            Value::List(_) | Value::Map(_) => words.push_str(&brief(value)),
+            scalar => write!(words, "{scalar}").expect("a String takes everything"),
+        }
+    };
     // The operations of one counterexample are then on different keys.
     if !op.key.is_nil() && history.joins_keys() {
         add(" ", &op.key);

@@ -43,11 +43,25 @@ impl Prepared<'_> {
     /// # Errors
     /// The verdict of the search: unknown at a limit of the budget, or violated.
     pub fn linearization(&self, budget: &Budget) -> Result<Vec<u32>, Verdict> {
+        self.linearize_by(linearizability::linearize, budget)
+    }
+
+    /// The parts of [`Prepared::linearization`] that are on one object each. It saves the work of merging them.
+    #[doc(hidden)]
+    pub fn linearizations_of_objects(&self, budget: &Budget) -> Result<Vec<Vec<u32>>, Verdict> {
+        self.linearize_by(linearizability::linearize_objects, budget)
+    }
+
+    fn linearize_by<T>(
+        &self,
+        method: fn(&Subject<'_>, &Budget) -> Result<T, Verdict>,
+        budget: &Budget,
+    ) -> Result<T, Verdict> {
         // The order must also explain the results that the check has tried to read.
         if let Some(trial) = &self.recorded.readings.trial {
             let mut failures = Vec::new();
             for value in trial.values {
-                match self.reading(trial, value, |stricter| stricter.linearization(budget)) {
+                match self.reading(trial, value, |stricter| stricter.linearize_by(method, budget)) {
                     Some(Ok(order)) => return Ok(order),
                     Some(Err(verdict)) => failures.push(verdict),
                     None => {}
@@ -60,7 +74,7 @@ impl Prepared<'_> {
 
         let model = if self.starts_unknown() { self.revised_model() } else { self.model.clone() };
         let subject = Subject { history: self.history, model: &*model, objects: &self.objects, shrink: Shrink::Off };
-        linearizability::linearize(&subject, budget).map_err(|verdict| match verdict {
+        method(&subject, budget).map_err(|verdict| match verdict {
             Verdict::Unknown(cause) => Verdict::Unknown(naming_the_limit(cause)),
             verdict => verdict,
         })
@@ -88,7 +102,8 @@ impl Prepared<'_> {
         self.objects.binary_search_by(|(other, _)| other.cmp(key)).ok()?;
         let assumed = self.starts.revised().get(key).cloned();
         let model = assumed.as_deref().unwrap_or(self.model.of_key(key));
-        let (classes, mut table) = model.prepare(self.history, &order, &self.query.budget.stop).ok()?;
+        let (classes, table) = model.prepare(self.history, &order, &self.query.budget.stop).ok()?;
+        let mut table = table.sparse();
 
         let initial = table.describe(0);
         let mut replay = Replay { initial, steps: Vec::with_capacity(order.len()), stuck: None };

@@ -248,6 +248,7 @@ pub struct Transitions<'m> {
     pure: Vec<bool>,
     /// Row `state`, column `class`.
     dense: Vec<Next>,
+    dense_cells: usize,
     sparse: HashMap<u64, Next, FixedState>,
     many: Vec<Box<[u32]>>,
     scratch: Vec<u32>,
@@ -260,7 +261,7 @@ impl<'m> Transitions<'m> {
         let pure = (0..classes as u32).map(|class| space.is_pure(class)).collect();
         let sparse = HashMap::with_hasher(HASHER);
         let (dense, many, scratch, findings) = Default::default();
-        Self { space, classes, pure, dense, sparse, many, scratch, findings }
+        Self { space, classes, pure, dense, dense_cells: DENSE_CELLS, sparse, many, scratch, findings }
     }
 
     /// The transitions of several objects together. The classes of each object follow those of the one before it.
@@ -301,7 +302,7 @@ impl<'m> Transitions<'m> {
     #[cold]
     fn next_slow(&mut self, state: u32, class: u32, cell: usize) -> Next {
         let key = u64::from(state) << 32 | u64::from(class);
-        if cell >= DENSE_CELLS
+        if cell >= self.dense_cells
             && let Some(&next) = self.sparse.get(&key)
         {
             return next;
@@ -322,10 +323,10 @@ impl<'m> Transitions<'m> {
                 Next(Next::MANY | (self.many.len() - 1) as u32)
             }
         };
-        if cell < DENSE_CELLS {
+        if cell < self.dense_cells {
             if cell >= self.dense.len() {
                 let rows = self.space.states().max(state as usize + 1) * self.classes;
-                self.dense.resize(rows.min(DENSE_CELLS).max(cell + 1), Next::UNKNOWN);
+                self.dense.resize(rows.min(self.dense_cells).max(cell + 1), Next::UNKNOWN);
             }
             self.dense[cell] = next;
         } else {
@@ -353,6 +354,11 @@ impl<'m> Transitions<'m> {
         all.sort_unstable();
         all.dedup();
         all
+    }
+
+    /// Remembers steps in the hash map only. One order takes too few of them to pay for a dense table.
+    pub(crate) fn sparse(self) -> Self {
+        Self { dense_cells: 0, ..self }
     }
 
     /// A state that stands for all of them, if the model has one.

@@ -30,7 +30,7 @@ pub(crate) use joint::TIED_KEYS;
 pub(crate) use shown::{has_order, lacks_order};
 #[doc(hidden)]
 pub use together::PER_KEY;
-pub(crate) use together::{decide_together, is_per_key, linearize};
+pub(crate) use together::{decide_together, is_per_key, linearize, linearize_objects};
 pub(crate) use verify::Validator;
 pub use verify::verify;
 

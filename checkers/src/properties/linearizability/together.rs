@@ -87,6 +87,17 @@ pub(crate) fn decide_together(
 /// # Errors
 /// The verdict instead: violated or unknown.
 pub(crate) fn linearize(subject: &Subject<'_>, budget: &Budget) -> Result<Vec<u32>, Verdict> {
+    let order = merge(subject.history, &linearize_objects(subject, budget)?).unwrap_or_default();
+    let all: Vec<&[u32]> = subject.objects.iter().map(|(_, indices)| &indices[..]).collect();
+    Validator::new(subject.history, subject.model, &budget.stop).validate(&all, &order).map_err(rejected)?;
+    Ok(order)
+}
+
+/// A validated linearization of each object, such that they can be merged into one of the whole history.
+///
+/// # Errors
+/// The verdict instead: violated or unknown.
+pub(crate) fn linearize_objects(subject: &Subject<'_>, budget: &Budget) -> Result<Vec<Vec<u32>>, Verdict> {
     let validator = Validator::new(subject.history, subject.model, &budget.stop);
     let mut orders = Vec::new();
     let mut is_tied = vec![false; subject.objects.len()];
@@ -101,11 +112,7 @@ pub(crate) fn linearize(subject: &Subject<'_>, budget: &Budget) -> Result<Vec<u3
 
     let others: Vec<usize> = (0..is_tied.len()).filter(|&object| !is_tied[object]).collect();
     orders.extend(Group::new(subject, &others).orders(true, |partition| partition.decide_in_turns(budget))?);
-
-    let order = merge(subject.history, &orders).unwrap_or_default();
-    let all: Vec<&[u32]> = subject.objects.iter().map(|(_, indices)| &indices[..]).collect();
-    validator.validate(&all, &order).map_err(rejected)?;
-    Ok(order)
+    Ok(orders)
 }
 
 fn witness(verdict: Verdict) -> Result<Witness, Verdict> {

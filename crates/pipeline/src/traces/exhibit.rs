@@ -14,7 +14,7 @@ use causet_formats::sidenotes::WantedNotes;
 use causet_lab::{Experiment, files};
 use causet_report::outcome::{
     Answer, CheckResult, FaultWindow, OperationStatus, Report, ShownHistory, ShownKey, ShownMoment, ShownOperation,
-    ViolatingOperation, nearest_to_marks,
+    ShownStep, ShownTexts, ViolatingOperation, nearest_to_marks,
 };
 use causet_systems::sim::Run;
 use causet_traces::conditions::ExceptionField;
@@ -174,14 +174,16 @@ impl Context {
         if is_known || room == 0 || alike.len() >= HISTORIES || history.len() + history.failed() == 0 {
             return false;
         }
-        let (mut shown, keys) = copy(history, spans, &marked, room, prepared.and_then(Prepared::groups).as_ref());
+        let groups = prepared.and_then(Prepared::groups);
+        let (mut shown, keys) = copy(history, spans, &marked, room, groups.as_ref());
         if let Some((prepared, result)) = prepared.zip(results.iter().find(|one| one.property == LINEARIZABLE)) {
-            let witness = witness.or_else(|| self.witness(prepared, result));
-            let groups = prepared.groups();
+            let key = |index: u32| object_of(index, history, groups.as_ref());
             let mut orders: HashMap<&Value, Vec<u32>> = HashMap::default();
-            for index in witness.into_iter().flatten() {
-                let group = groups.as_ref().and_then(|groups| groups.get(&index).copied());
-                orders.entry(group.unwrap_or(&history.operation(index).key)).or_default().push(index);
+            if let Some(witness) = witness {
+                witness.into_iter().for_each(|index| orders.entry(key(index)).or_default().push(index));
+            } else {
+                let found = self.linearizations(prepared, result).into_iter().flatten();
+                orders.extend(found.filter_map(|order| Some((key(*order.first()?), order))));
             }
             self.linearize(&mut shown, &keys, orders, prepared, result);
         }
@@ -189,11 +191,12 @@ impl Context {
         true
     }
 
-    /// The linearization that `--witness` would write, if it is found quickly.
-    fn witness(&self, prepared: &Prepared<'_>, result: &CheckResult) -> Option<Vec<u32>> {
+    /// The order of each object in the linearization that `--witness` would write, if it is found quickly.
+    fn linearizations(&self, prepared: &Prepared<'_>, result: &CheckResult) -> Option<Vec<Vec<u32>>> {
         let steps = Some(STEPS / result.partitions.max(1));
         let budget = Budget { stop: self.stop().clone(), steps, bytes: Some(BYTES), ..Budget::default() };
-        (result.answer == Answer::Holds && !result.is_per_key()).then(|| prepared.linearization(&budget).ok())?
+        (result.answer == Answer::Holds && !result.is_per_key())
+            .then(|| prepared.linearizations_of_objects(&budget).ok())?
     }
 
     /// Adds the order and the states of each key, the violated ones first, unless they disagree with the verdict: that may
@@ -227,9 +230,9 @@ impl Context {
             left = left.saturating_sub(meter.steps());
             if let Some(replay) = replay.filter(|replay| replay.stuck.is_some() == violated.contains(key)) {
                 (shown.keys[at].initial, shown.keys[at].stuck) = (Some(cut(replay.initial)), replay.stuck);
-                for ((index, state), step) in replay.steps.into_iter().zip(0..) {
+                for ((index, state), number) in replay.steps.into_iter().zip(0..) {
                     if let Some(place) = places[index as usize] {
-                        shown.operations[place as usize].step = Some((step, cut(state)));
+                        shown.steps[place as usize] = Some(ShownStep { number, state: shown.texts.add(&cut(state)) });
                     }
                 }
             }
@@ -250,6 +253,11 @@ fn locate(history: &History, operation: &ViolatingOperation) -> Option<u32> {
     own.into_iter().chain(all).find(is_it).map(|at| at as u32)
 }
 
+/// The key of an operation, or the name of its group of keys.
+fn object_of<'h>(index: u32, history: &'h History, groups: Option<&BTreeMap<u32, &'h Value>>) -> &'h Value {
+    groups.and_then(|groups| groups.get(&index).copied()).unwrap_or(&history.operation(index).key)
+}
+
 /// At most `most` operations around the marked ones, and their keys, or their `groups` of keys that are checked together.
 fn copy<'h>(
     history: &'h History,
@@ -263,25 +271,24 @@ fn copy<'h>(
     let total = order.len() as u64;
     let mut keep = nearest_to_marks(&order.iter().map(|at| marked.contains(at)).collect::<Vec<_>>(), most).into_iter();
     order.retain(|_| keep.next() == Some(true));
-    let key_of = |at: usize| {
-        groups.and_then(|groups| groups.get(&(at as u32)).copied()).unwrap_or(&history.operation(at as u32).key)
-    };
+    let key_of = |at: usize| object_of(at as u32, history, groups);
     let mut numbers: HashMap<&Value, u32> = HashMap::default();
     order.iter().for_each(|at| _ = numbers.insert(key_of(*at), 0));
     let keys = Vec::from_iter(BTreeSet::from_iter(numbers.keys().copied()));
     numbers.extend(keys.iter().copied().zip(0..));
 
+    let mut texts = ShownTexts::default();
     let operation = |at: usize| {
         let (op, times) = (history.operation(at as u32), history.stated_time_ns(at));
         let position = history.position(at);
         let place = position.filter(|_| spans.is_none()).and_then(|bits| ReadPosition::from_bits(bits).get());
+        let of_transaction = transaction_words(&op.input, op.status, &op.output).filter(|_| !history.joins_keys());
+        let label = of_transaction.unwrap_or_else(|| words(history, at as u32));
         ShownOperation {
             index: at as u32,
             process: op.process,
             key: numbers[key_of(at)],
-            label: cut(transaction_words(&op.input, op.status, &op.output)
-                .filter(|_| !history.joins_keys())
-                .unwrap_or_else(|| words(history, at as u32))),
+            label: texts.add(&cut(label)),
             status: match op.status {
                 Status::Ok => OperationStatus::Ok,
                 Status::Info => OperationStatus::Info,
@@ -294,7 +301,6 @@ fn copy<'h>(
             }),
             line: place.filter(|(unit, _)| *unit == PositionUnit::Line).map(|(_, line)| line),
             span: spans.zip(position).map(|(spans, at)| spans.span(at as usize).id()),
-            step: None,
             is_marked: marked.contains(&at),
         }
     };
@@ -302,9 +308,12 @@ fn copy<'h>(
         name: if key.is_nil() { String::new() } else { cut(key.to_string()) },
         ..ShownKey::default()
     };
+    let operations: Vec<ShownOperation> = order.into_iter().map(operation).collect();
     let shown = ShownHistory {
         total,
-        operations: order.into_iter().map(operation).collect(),
+        steps: vec![None; operations.len()],
+        operations,
+        texts,
         processes: history.processes().iter().map(|name| cut(name.to_owned())).collect(),
         keys: keys.iter().map(key).collect(),
         ..ShownHistory::default()

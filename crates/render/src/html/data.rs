@@ -3,14 +3,12 @@
 //! `assets/data.js` describes the same structure.
 
 use super::cards::Card;
+use super::columns::{Columns, columns};
 use super::diagrams;
 use super::why::{EXPLANATIONS, in_order};
 use crate::changes;
 use crate::markup::shorten;
-use crate::outcome::{
-    Aspect, CallChange, Dependency, DurationPlot, OperationStatus, Report, ShownHistory, ShownMoment, ShownOperation,
-    ShownTrace, ViolatingOperation, nearest_to_marks,
-};
+use crate::outcome::{Aspect, CallChange, Dependency, DurationPlot, Report, ShownHistory, ShownTrace};
 use crate::stacks::{StackPart, is_stack_attribute, stack_parts};
 use base64::prelude::{BASE64_STANDARD, Engine};
 use causet_checkers::order::Sort;
@@ -21,7 +19,7 @@ use serde_json::{Map, Value, json};
 use std::collections::BTreeSet;
 use std::io::{BufWriter, Write};
 
-/// Maximum number of calls between services, of normal durations, and of the counterexamples of a history.
+/// Maximum number of calls between services, and of normal durations.
 const ITEMS: usize = 1_000;
 /// Maximum length of a name in characters; `overview` cuts those of spans at the same length.
 const TEXT: usize = 2_001;
@@ -197,111 +195,4 @@ fn overview(report: &Report, cards: &[Card<'_>]) -> Value {
         "allTraces": report.exhibits.stores.iter().map(|(_, traces)| traces).sum::<usize>(),
         "allHistories": histories.filter(|results| results[0].operations > 0).count(),
     })
-}
-
-/// A history with one list for each field of its operations, which compresses best. Calls and returns are ranks.
-#[derive(Default, Serialize)]
-struct Columns<'a> {
-    #[serde(flatten)]
-    about: Value,
-    /// The differences between the times of neighboring ranks; empty unless all are known.
-    times: Vec<i64>,
-    /// These three have the difference from the operation before.
-    index: Vec<i64>,
-    call: Vec<i64>,
-    line: Vec<i64>,
-    /// The number of ranks to the return; -1 without one.
-    length: Vec<i64>,
-    process: Vec<u32>,
-    key: Vec<u32>,
-    status: Vec<u8>,
-    label: Vec<&'a str>,
-    span: Vec<String>,
-    /// -1 and an empty state if it has no place in a linearization.
-    step: Vec<i64>,
-    state: Vec<&'a str>,
-}
-
-fn differences(numbers: impl Iterator<Item = i64>) -> Vec<i64> {
-    numbers.scan(0, |before, number| Some(number.saturating_sub(std::mem::replace(before, number)))).collect()
-}
-
-/// The moments of some operations in order, each position once.
-struct Ranking {
-    moments: Vec<ShownMoment>,
-    /// By operation: the places of its call and of its return, or -1.
-    ranks: Vec<[i64; 2]>,
-}
-
-impl Ranking {
-    fn of(operations: &[&ShownOperation]) -> Self {
-        // Twice the place of an operation stands for its call, and the next number for its return.
-        let moment = |end: usize| [Some(operations[end / 2].call), operations[end / 2].ret][end % 2];
-        let mut ends = Vec::from_iter((0..2 * operations.len()).filter(|end| moment(*end).is_some()));
-        ends.order_by_number(|end| moment(*end).unwrap_or_default().position);
-
-        let (mut moments, mut ranks) = (Vec::<ShownMoment>::new(), vec![[-1; 2]; operations.len()]);
-        for end in ends {
-            let moment = moment(end).unwrap_or_default();
-            match moments.last_mut().filter(|last| last.position == moment.position) {
-                Some(last) => *last = moment.min(*last),
-                None => moments.push(moment),
-            }
-            ranks[end / 2][end % 2] = moments.len() as i64 - 1;
-        }
-        Self { moments, ranks }
-    }
-}
-
-fn columns<'a>(history: &'a ShownHistory, cards: &[Card<'_>], most: usize) -> Columns<'a> {
-    let marked: Vec<bool> = history.operations.iter().map(|operation| operation.is_marked).collect();
-    let kept = history.operations.iter().zip(nearest_to_marks(&marked, most));
-    let shown: Vec<&ShownOperation> = kept.filter_map(|(operation, is_kept)| is_kept.then_some(operation)).collect();
-    let Ranking { moments, ranks } = Ranking::of(&shown);
-    let rank = |position: i64| moments.partition_point(|moment| moment.position < position) as i64;
-    let times: Vec<i64> = moments.iter().map(|moment| moment.time_ns).collect::<Option<_>>().unwrap_or_default();
-    let origin = times.first().copied().unwrap_or(0);
-    let edge = |edge: Option<(i64, f64)>| edge.map_or(-1.0, |(position, share)| rank(position) as f64 + share);
-    let faults = history.faults.iter().take(ITEMS).map(|fault| {
-        json!({"kind": fault.window.kind, "nodes": fault.window.nodes, "from": edge(fault.edges[0]), "to": edge(fault.edges[1])})
-    });
-    let is_of_it =
-        |card: &&Card<'_>| card.result.is_some_and(|of| of.input == history.input && of.check == history.check);
-    let marks = cards.iter().filter(is_of_it).take(ITEMS).filter_map(|card| {
-        let (example, result) = card.case.counterexample.zip(card.result)?;
-        let key = example.partition.as_ref().map_or_else(String::new, |key| format!(", key {key}"));
-        let index = |operation: &ViolatingOperation| history.indices.get(&(operation.index, operation.call));
-        let operations: Vec<&u32> = example.operations.iter().take(ITEMS).filter_map(index).collect();
-        let failed = example.operations.iter().find(|op| Some(op.index) == example.failed_at).and_then(index);
-        let title = shorten(&format!("{}{key}", result.property), 100);
-        Some(json!({"card": card.id, "title": title, "operations": operations, "failed": failed}))
-    });
-    let each = |field: fn(&ShownOperation) -> Option<i64>| shown.iter().map(move |op| field(op).unwrap_or(-1));
-    Columns {
-        about: json!({
-            "name": format!("{} {}", history.check, history.input).trim(), "total": history.total, "origin": origin,
-            "processes": history.processes, "keys": history.keys, "faults": faults.collect::<Vec<_>>(),
-            "marks": marks.collect::<Vec<_>>(),
-        }),
-        times: differences(times.iter().map(|time| time.saturating_sub(origin))),
-        index: differences(each(|op| Some(op.index.into()))),
-        call: differences(ranks.iter().map(|[call, _]| *call)),
-        line: differences(each(|op| op.line?.try_into().ok())),
-        length: ranks.iter().map(|[call, ret]| if *ret < 0 { -1 } else { ret - call }).collect(),
-        process: shown.iter().map(|op| op.process).collect(),
-        key: shown.iter().map(|op| op.key).collect(),
-        status: shown.iter().map(|op| status(op.status)).collect(),
-        label: shown.iter().map(|op| &*op.label).collect(),
-        span: shown.iter().map(|op| op.span.map_or_else(String::new, |span| format!("{span:016x}"))).collect(),
-        step: each(|op| Some(op.step.as_ref()?.0.into())).collect(),
-        state: shown.iter().map(|op| op.step.as_ref().map_or("", |(_, state)| state)).collect(),
-    }
-}
-
-fn status(status: OperationStatus) -> u8 {
-    match status {
-        OperationStatus::Ok => 0,
-        OperationStatus::Info => 1,
-        OperationStatus::Fail => 2,
-    }
 }

@@ -10,6 +10,7 @@ mod argument;
 mod breakdown;
 mod cards;
 pub(super) mod chart;
+mod columns;
 mod comparison;
 mod data;
 mod diagrams;

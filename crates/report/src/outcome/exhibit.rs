@@ -34,6 +34,9 @@ pub struct ShownHistory {
     pub total: u64,
     /// In order of their calls.
     pub operations: Vec<ShownOperation>,
+    /// For each of them, its place in one linearization of its key. They are filled in key by key, which is faster in a small list.
+    pub steps: Vec<Option<ShownStep>>,
+    pub texts: ShownTexts,
     pub processes: Vec<String>,
     pub keys: Vec<ShownKey>,
     pub faults: Vec<ShownFault>,
@@ -50,7 +53,7 @@ pub struct ShownOperation {
     /// Indices into `processes` and `keys`.
     pub process: u32,
     pub key: u32,
-    pub label: String,
+    pub label: ShownText,
     pub status: OperationStatus,
     pub call: ShownMoment,
     pub ret: Option<ShownMoment>,
@@ -58,8 +61,6 @@ pub struct ShownOperation {
     pub line: Option<u64>,
     /// The span that carries it.
     pub span: Option<u64>,
-    /// Its position in one linearization of its key, and the state after it.
-    pub step: Option<(u32, String)>,
     /// Whether it is part of a counterexample.
     pub is_marked: bool,
 }
@@ -69,6 +70,43 @@ impl ShownOperation {
     #[doc(hidden)]
     pub fn times(&self) -> Option<(i64, Option<i64>)> {
         Some((self.call.time_ns?, self.ret.and_then(|ret| ret.time_ns)))
+    }
+}
+
+/// The position of an operation in a linearization, and the state after it.
+#[derive(Clone, Copy, Debug, PartialEq)]
+#[doc(hidden)]
+pub struct ShownStep {
+    pub number: u32,
+    pub state: ShownText,
+}
+
+/// The labels and states of a history in one string, since they are short and many.
+#[derive(Clone, Debug, Default, PartialEq)]
+#[doc(hidden)]
+pub struct ShownTexts(String);
+
+/// A range of [`ShownTexts`]. A page has far too few operations to exceed 32 bits.
+#[derive(Clone, Copy, Debug, Default, PartialEq)]
+#[doc(hidden)]
+pub struct ShownText {
+    start: u32,
+    end: u32,
+}
+
+impl ShownTexts {
+    #[doc(hidden)]
+    #[inline]
+    pub fn add(&mut self, text: &str) -> ShownText {
+        let start = self.0.len() as u32;
+        self.0.push_str(text);
+        ShownText { start, end: self.0.len() as u32 }
+    }
+
+    #[doc(hidden)]
+    #[inline]
+    pub fn get(&self, text: ShownText) -> &str {
+        &self.0[text.start as usize..text.end as usize]
     }
 }
 

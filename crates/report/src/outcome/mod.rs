@@ -70,7 +70,8 @@ pub use conclusion::Headline;
 pub use coverage::{Coverage, Judge, Omission, OmissionEffect};
 #[doc(hidden)]
 pub use exhibit::{
-    Exhibits, Pairs, ShownHistory, ShownKey, ShownMoment, ShownOperation, ShownSpan, ShownTrace, nearest_to_marks,
+    Exhibits, Pairs, ShownHistory, ShownKey, ShownMoment, ShownOperation, ShownSpan, ShownStep, ShownText, ShownTexts,
+    ShownTrace, nearest_to_marks,
 };
 pub use failing_value::{FailingValue, FailingValues};
 pub use fault::{FaultDuring, FaultWindow};
