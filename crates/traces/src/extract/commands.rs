@@ -1,7 +1,7 @@
 //! The commands in the span of a Redis, Valkey or Memcached client: one, or those of a pipeline or transaction.
 
 use super::Reader;
-use super::digests::doubt_garbled;
+use super::garbled::doubt_garbled;
 use super::redis::Effect;
 use crate::semconv;
 use crate::statements::redis::{CommandLine, SpanCommands, text_or_digest};
@@ -129,7 +129,9 @@ impl Reader<'_> {
         let mut steps = steps(&lines, output, is_batch, system == "memcached", names);
         // Causet's hooks record binary data as digests, so a replacement character of theirs is the application's own.
         if super::find(span, self.private).is_none() {
-            doubt_garbled(&mut steps, self.private.is_some());
+            for step in &mut steps {
+                doubt_garbled(&mut step.effect, step.response.as_ref(), self.private.is_some());
+            }
         }
         let is_wrapped = matches!(&lines[..], [first, inner @ .., last]
             if first.name == "MULTI" && last.name == "EXEC" && inner.iter().all(|line| line.name != "EXEC"));

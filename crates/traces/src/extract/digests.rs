@@ -1,4 +1,4 @@
-//! Binary and long values of Redis. Causet's hooks record them as digests, but the hook of another client may record them as text.
+//! Long values of Redis. Causet's hooks record them as digests, but the hook of another client may record them in full.
 
 use super::commands::{ClientCall, CommandEffect};
 use super::redis::Effect;
@@ -6,42 +6,6 @@ use crate::statements::redis::digest;
 use causet_checkers::history::Value;
 use causet_checkers::history::commands::{DIGEST_PREFIX, MAX_RECORDED_BYTES};
 use foldhash::HashSet;
-
-const GARBLED: &str = "has binary data that was decoded as text, instead of being recorded in hex";
-
-/// Doubts the commands whose keys or values a decoder has garbled. It puts U+FFFD for all invalid bytes, which makes different ones equal.
-pub(super) fn doubt_garbled(steps: &mut [CommandEffect], others_use_digests: bool) {
-    for step in steps {
-        let has_garbled_key = step.effect.named_keys().any(is_garbled);
-        let has_garbled_argument = match &step.effect {
-            Effect::Put { value, .. } | Effect::Update { argument: Some(value), .. } => is_garbled(value),
-            _ => false,
-        };
-        if !has_garbled_key && !has_garbled_argument && !step.response.as_ref().is_some_and(has_garbled_text) {
-            continue;
-        }
-
-        step.effect = step.effect.clone().doubted(GARBLED);
-        if let Effect::Opaque { reach, .. } = &mut step.effect {
-            // Any digest may be the name of this key.
-            reach.any_key |= has_garbled_key && others_use_digests;
-        }
-    }
-}
-
-fn is_garbled(text: &str) -> bool {
-    text.contains(char::REPLACEMENT_CHARACTER)
-}
-
-/// A response may have been parsed as JSON.
-fn has_garbled_text(value: &Value) -> bool {
-    match value {
-        Value::Str(text) => is_garbled(text),
-        Value::List(items) => items.iter().any(has_garbled_text),
-        Value::Map(pairs) => pairs.iter().any(|(name, value)| has_garbled_text(name) || has_garbled_text(value)),
-        _ => false,
-    }
-}
 
 /// Replaces each long value by its digest, if another call has recorded that digest.
 pub(super) fn unify_long_values(calls: &mut [ClientCall]) {

@@ -11,6 +11,7 @@ mod database;
 mod declarations;
 mod digests;
 mod extraction;
+mod garbled;
 mod loopback;
 mod losses;
 mod messaging;
