@@ -1,6 +1,6 @@
 //! The calls of a service: the spans with which a request or a message of another service enters it.
 
-use super::RequestForest;
+use super::{RequestForest, links_to_lost_parent};
 use crate::calls::transport::has_only_linked_jobs;
 use crate::calls::{Call, Family};
 use crate::store::{SpanId, SpanKind, SpanStore, StoredSpan, Sym};
@@ -102,7 +102,10 @@ impl RequestForest {
         let tree = self.trees[self.tree_of(span.index())];
         let lost = jobs.filter(|_| tree.root as usize == span.index()).map(|jobs| jobs.lost_links(span.index()));
         let by_lost_links = match lost {
-            Some(lost) if lost.to_missing_spans > 0 => Some(EntryKind::Call),
+            // A lost parent may be of its own service, whereas any other sender is of one that records nothing.
+            Some(lost) if lost.to_missing_spans > u64::from(links_to_lost_parent(family, span)) => {
+                Some(EntryKind::Call)
+            }
             Some(lost) if lost.count() > 0 => Some(EntryKind::Possible),
             _ => None,
         };

@@ -1,6 +1,6 @@
 //! Builds the forest: finds what each span hangs below, and then gives the spans their trees from the top down.
 
-use super::{RequestForest, RequestTree, TreeOrigin};
+use super::{RequestForest, RequestTree, TreeOrigin, links_to_lost_parent};
 use crate::calls::Family;
 use crate::calls::continuations::{Continuations, LostLinks};
 use crate::store::{Lists, SpanId, SpanKind, SpanStore, StoredSpan};
@@ -238,10 +238,7 @@ impl<'a> Growth<'a> {
             return self.place_below(job, sender);
         }
 
-        // If it links to its missing parent, it was sent from somewhere in its own trace.
-        let has_lost_parent = self.family.parent(job.index()).is_none()
-            && job.links().any(|link| (link.trace_id, link.span_id) == (job.trace_id(), job.parent()));
-
+        let has_lost_parent = links_to_lost_parent(self.family, job);
         let is_in_circle = sources.is_empty() && lost.count() == 0;
         let tree = self.new_tree(job, if is_in_circle { TreeOrigin::Request } else { TreeOrigin::Messages });
         let is_below_stray = sources.iter().any(|source| self.trees[*source as usize].is_stray);

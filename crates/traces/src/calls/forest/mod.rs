@@ -141,3 +141,9 @@ impl RequestForest {
         roots.map(|root| store.span(root as usize)).filter(|root| !family.is_transport(*root))
     }
 }
+
+/// Whether a job links to its missing parent, and so was sent from somewhere in its own trace.
+fn links_to_lost_parent(family: &Family, job: StoredSpan<'_>) -> bool {
+    family.parent(job.index()).is_none()
+        && job.links().any(|link| (link.trace_id, link.span_id) == (job.trace_id(), job.parent()))
+}
