@@ -58,7 +58,9 @@ impl OlderElements {
         };
 
         let mut first_insertions: BTreeMap<Value, i64> = BTreeMap::new();
-        for (element, operation) in indices.iter().filter_map(|&it| Some((inserted(it)?, history.operation(it)))) {
+        // An `add` that was pending when the excerpt began does not show that its member was absent before.
+        let recorded = indices.iter().filter(|&&index| !(is_set && history.began_before_excerpt(index)));
+        for (element, operation) in recorded.filter_map(|&it| Some((inserted(it)?, history.operation(it)))) {
             // A member of a set may be added again, but a message that is sent later was not in its queue before.
             let call = if is_set { operation.call } else { i64::MIN };
             first_insertions.entry(element).and_modify(|first| *first = call.min(*first)).or_insert(call);
