@@ -114,6 +114,7 @@ def trace_rows(setting: Bench, spans: int) -> list[Row]:
     return [
         Row("analyze, OTLP JSON", setting.causet("analyze", otlp)),
         *(Row(f"analyze, {name}'s JSON", setting.causet("analyze", path), 2) for name, path in exports.items()),
+        Row("analyze, Perfetto's JSON", setting.causet("analyze", setting.converted(otlp, "perfetto")), math.inf),
     ]
 
 
