@@ -25,6 +25,8 @@ pub const RELEASE_0_1_6: &str = "testdata/released/4d01376";
 pub const RELEASE_0_1_7: &str = "testdata/released/4d7f85c";
 /// Its history declares levels, and its program for the simulator reports invariants.
 pub const RELEASE_0_1_8: &str = "testdata/released/c69d76d";
+/// Its baselines have the value of an expectation and joined keys, and its simulated runs are storms.
+pub const RELEASE_0_1_9: &str = "testdata/released/5a4b482";
 
 /// The files of several releases in one folder. The store is that of the last one.
 pub fn stored_by(releases: &[&str]) -> Desk {

@@ -7,7 +7,7 @@ use std::collections::{BTreeMap, BTreeSet};
 use std::fs;
 use std::path::Path;
 
-const PINNED: &str = "testdata/released/c69d76d/verdicts";
+const PINNED: &str = "testdata/released/5a4b482/verdicts";
 
 /// What a command gave, as words such as `exit=1`.
 pub type Facts = BTreeSet<String>;

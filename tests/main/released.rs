@@ -4,7 +4,7 @@
 
 use crate::kit::released::{
     LATER_RELEASE, RELEASE, RELEASE_0_1_1, RELEASE_0_1_2, RELEASE_0_1_3, RELEASE_0_1_4, RELEASE_0_1_5, RELEASE_0_1_6,
-    RELEASE_0_1_7, RELEASE_0_1_8, assert_none_lost, assert_report_is_kept, elements, fields, parse, stored_by,
+    RELEASE_0_1_7, RELEASE_0_1_8, RELEASE_0_1_9, assert_none_lost, assert_report_is_kept, elements, fields, parse, stored_by,
 };
 use crate::kit::{Desk, run, run_in};
 #[cfg(all(unix, feature = "collect"))]
@@ -211,6 +211,33 @@ fn the_files_of_0_1_8_give_what_they_gave() {
 
     let written = folder.run("gate --config gate/causet.toml --json").exits(0).stdout;
     assert_report_is_kept(&folder.join("reports/gate.json"), &written);
+}
+
+#[test]
+fn the_files_of_0_1_9_give_what_they_gave() {
+    assert_commands_give_what_they_gave(&stored_by(&[RELEASE_0_1_9]), 6);
+}
+
+#[test]
+fn the_reports_of_0_1_9_keep_their_causes_periods_and_verdicts() {
+    let folder = stored_by(&[RELEASE_0_1_9]);
+    for name in ["incidents", "outage", "spans"] {
+        let text = folder.read(format!("reports/{name}.json"));
+        let report: Report = serde_json::from_str(&text).unwrap();
+        let rewritten = causet::report::by_id("json").unwrap().render(&report, &causet::report::Look::default());
+
+        let (stored, rewritten) = (parse(&text), parse(&rewritten));
+        assert_none_lost(fields(&stored, "").difference(&fields(&rewritten, "")));
+        assert_eq!(stored["verdict"], rewritten["verdict"], "{name}");
+        for list in ["root_causes", "findings", "results"] {
+            assert_eq!(elements(&stored[list]).count(), elements(&rewritten[list]).count(), "{name}: {list}");
+            for (before, after) in elements(&stored[list]).zip(elements(&rewritten[list])) {
+                for field in ["service", "fault", "onset_ns", "since_ns", "severity", "verdict", "fingerprint"] {
+                    assert_eq!(before[field], after[field], "{name}: {field} of {list}");
+                }
+            }
+        }
+    }
 }
 
 fn can_simulate_python() -> bool {

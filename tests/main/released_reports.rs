@@ -34,7 +34,7 @@ fn rendered(file: &Path) -> String {
 #[test]
 fn stored_reports_are_rendered_as_recorded() {
     let reports = stored_reports();
-    assert_eq!(reports.len(), 15, "{reports:#?}");
+    assert_eq!(reports.len(), 18, "{reports:#?}");
 
     let mut changed = Vec::new();
     for report in reports {

@@ -379,3 +379,25 @@ fn the_folders_of_release_c69d76d_open_whole() {
         }
     }
 }
+
+/// The servers were killed. The third member of `raft` never started, so its folder is new.
+#[test]
+fn the_folders_of_release_5a4b482_open_whole() {
+    for (system, folder, command, reply) in [
+        ("raft", "raft-two-of-three", "GET greeting", "hello!"),
+        ("chain", "chain", "GET greeting", "hello!"),
+        ("filestore", "filestore", "GET greeting", "hello!"),
+        ("spanner", "spanner", r#"CALL txn null [["r","x",null]]"#, r#"[["r","x",[41]]]"#),
+        ("two-phase", "two-phase", "CALL read null null", r#"{"a1":-5,"a2":5}"#),
+    ] {
+        let mut team = Team::new(system);
+        let archive = fs::File::open("testdata/released/5a4b482/stored/serve.tar.gz").unwrap();
+        tar::Archive::new(flate2::read::GzDecoder::new(archive)).unpack(&team.data).unwrap();
+        team.data.enter(&format!("serve/{folder}"));
+        (1..=3).for_each(|server| team.start(server, &[]));
+
+        let mut client = team.connect(2);
+        until("the cluster answers", || !client.say(command).starts_with('-'));
+        assert_eq!(client.say(command), reply, "{system}: {command}");
+    }
+}
