@@ -44,6 +44,8 @@ pub const SOURCES: &[(&str, &str)] = &[
     ("account.password", "§"),
     ("stripe.apiKey", "§"),
     ("process.environment_variable.ANYTHING", "§"),
+    ("rpc.response.trailer.grant", "§"),
+    ("app.remark", "ghp_A1§ failed in curl -u ann:§ https://hooks.slack.com/services/T0/B0/§"),
     ("app.note", "retried with Bearer § and secret='§ §'"),
 ];
 

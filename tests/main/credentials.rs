@@ -4,7 +4,7 @@ use crate::kit::secrets::leak;
 use crate::kit::{Desk, attribute};
 use crate::private_values::{all_reports, fingerprints};
 use causet_report::statistics::mixed;
-use causet_traces::private::Privacy;
+use causet_traces::private::{Privacy, omitting, without_secrets};
 use serde_json::json;
 
 /// In each, `§` is the credential.
@@ -73,6 +73,87 @@ fn a_labelled_value_is_replaced_once() {
     assert_eq!(url, "jdbc:sqlserver://db;password=‹1›");
 }
 
+/// In each, `§` is random, `¤` is 32 hexadecimal digits, and the credential is between `«` and `»`. All are model-labelled.
+const SHAPED: &[&str] = &[
+    "401 for «ghp_§»",
+    "renewing «hvs.§» failed.",
+    "line\\n«sk-proj-§_§»",
+    "«AKIAZZZZFAKE2222FAKE»/20260301/s3",
+    "rejected «key-¤» and",
+    "/reset/«eyJhbGciOiJub25lIn0.e30.§»/confirm",
+    "«FakeFakeFake00.atlasv1.§»",
+    "https://api.telegram.org/bot«7012345678:AA§§§»/sendMessage",
+    "https://hooks.slack.com/services/«T0/B0/§» gave 404",
+    "https://chat.example/hooks/«¤»",
+    "cut at postgres://«app:§»…, and more",
+    "dial «app:§»@db:5432",
+    "jdbc:oracle:thin:«app/§»@db:1521/shop",
+    "'curl -s -u «deploy:§» https://ci' returned 22",
+    "mysqldump -uroot -p«§» shop",
+    "redis-cli -h db -a «§» ping",
+    "['psql', '--password', '«§ §»']",
+    r#"["docker","login","-p","«§»"]"#,
+    "HELLO 3 AUTH default «§»",
+    "CREATE USER app IDENTIFIED WITH sha2 BY '«§»' failed",
+    "{User:app Pass:«§» Host:db}",
+    r#"{"name":"DB_PASSWORD","value":"«§»"}"#,
+    "login ann password «cWHGmjxoZP»",
+    "-----BEGIN PGP PRIVATE KEY BLOCK-----«§»-----END",
+    "signed with «§/§+§==».",
+    "GET /api/reset/«§§»/form",
+];
+
+#[test]
+fn a_credential_is_recognized_by_its_shape() {
+    for form in SHAPED {
+        let marked = form.replace('§', "Zq7Kx9Lm2Vb4Tn").replace('¤', &"0a".repeat(16));
+        let (before, rest) = marked.split_once('«').unwrap();
+        let (secret, after) = rest.split_once('»').unwrap();
+
+        let privacy = Privacy::default();
+        let shown = privacy.text(&[before, secret, after].concat());
+        assert_eq!(shown, format!("{before}‹1›{after}"));
+        assert_eq!(privacy.text(&shown), shown);
+    }
+}
+
+#[test]
+fn ids_and_names_that_look_random_stay() {
+    for form in [
+        "request id: §, If-Match: \"§\", W/\"2a-§\", x-amz-cf-id=§==",
+        "sha512-§ of /users/§, pi_§ and chatcmpl-§",
+        "OAuth2AuthorizedClientManagerImplV2 in S3V4AuthErrorRetryStrategyIT.getUserByIdAndOrgId",
+        "_ZNSt7__cxx1112basic_stringIcSt11char_traitsIcESaIcEE9_M_appendEPKcm",
+        "a1b2c3d4e5f6g7h8i9j0k1l2m3n4o5p6.gr7.eu-west-1.eks.amazonaws.com and xapp-frontend-7d9f8b6c5-x2x4z",
+        "0x52908400098527886E0F7030069857D2E4169EE7 01HZX3K9QW8R5T2V7B4N6M1PDC",
+        "npm_config_cache sk_test_helpers sk-learn-model-server meta-llama/Llama-3.1-405B-Instruct-FP8",
+        "mysql -h db -P 3306 -p shop",
+        "docker run -u 1000:1000 -p 8080:80 nginx:1.27.0@sha256:0a1b",
+        "git@github.com:22 mailto:ann@example.com http://web:8080 http://web:{port} file://C:\\Users",
+        "the row is identified by its key; token JSONDecodeError; pass: 3, fail: 0",
+    ] {
+        let text = form.replace('§', "Zq7Kx9Lm2Vb4TnZq7Kx9Lm2Vb4Tn");
+        assert_eq!(Privacy::default().text(&text), text);
+    }
+
+    let id = "Zq7Kx9Lm2Vb4TnZq7Kx9Lm2Vb4Tn";
+    assert_eq!(Privacy::default().attribute("messaging.message.id", id, None), id);
+}
+
+#[test]
+fn nearly_all_random_words_are_recognized() {
+    const BASE64: &[u8] = b"ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz0123456789+/";
+    for (length, letters) in [(24, 62), (32, 62), (40, 64)] {
+        let is_leaked = |seed: &u64| {
+            let word = (0..length).map(|at| char::from(BASE64[mixed(seed * 100 + at) as usize % letters]));
+            let shown = Privacy::default().text(&word.collect::<String>());
+            2 * shown.len() as u64 > length
+        };
+        let leaked = (0..2000).filter(is_leaked).count();
+        assert!(leaked <= 60, "{leaked} of 2000 with {length} characters");
+    }
+}
+
 #[test]
 fn prose_and_code_about_credentials_stay() {
     for text in [
@@ -126,11 +207,29 @@ fn any_text_is_redacted_without_a_panic() {
         "x1",
         "\n",
         "BEGIN PRIVATE KEY-----",
+        "…",
+        "://",
+        "@",
+        "/",
+        "%2",
+        "curl -u",
+        "mysql -p",
+        "IDENTIFIED BY",
+        "jdbc:oracle:thin:",
+        "pass:",
+        "\",\"value\":",
+        "ghp_Zq7Kx9Lm2Vb4Tn",
+        "Zq7Kx9Lm2Vb4Tn",
     ];
     for seed in 0..20_000 {
         let text: String = (0..10).map(|at| pieces[mixed(seed * 10 + at) as usize % pieces.len()]).collect();
         let shown = Privacy::default().text(&format!("password=zqz1 {text}"));
         assert_eq!(leak(&shown), None);
+
+        let masked = without_secrets(&format!("password=zqz1 {text}"));
+        assert_eq!(leak(&masked), None);
+        let cut = text.floor_char_boundary(text.len() / 2);
+        assert!(omitting(&text, cut..cut, "").len() <= text.len());
     }
 }
 
@@ -142,7 +241,8 @@ fn names_of_credentials_are_private_and_their_descriptions_are_not() {
         _csrf PHPSESSID _session user_session _xsrf XSRF-TOKEN jwt credit_card ssn salt otp cvv cvc \
         user.password DBPassword password2 password_hash oauth.refreshToken access_tokens aws.secret_access_key X-APIKey \
         credentials.github smtp.pass github_pat session.id sentry.dsn webhook.signature \
-        process.environment_variable.HOME process.env env.DATABASE wsgi.environ";
+        process.environment_variable.HOME process.env env.DATABASE wsgi.environ \
+        stripe.key OPENAI_KEY rpc.response.trailer.grant container.command_line job.argv";
     let public = "input_tokens max_tokens tokens.used token_count token.type time_to_first_token fencing_token has_password \
         secret.name password.length auth.method auth.user session.duration author tokenizer cache.key idempotency_key \
         messaging.rabbitmq.routing_key public_key bypass code.function env deployment.environment \

@@ -183,10 +183,15 @@ impl CollectOptions {
         let latest = Arc::new(Mutex::new(Snapshot { report: Report::new("collect"), ..Snapshot::default() }));
         let violations = Arc::new(Violations::default());
         let (shown, told, counted) = (Arc::clone(&violations), Arc::clone(publish), Arc::clone(&counters));
+        let rules = context.privacy().for_another_report();
         let publish: Publish = Arc::new(move |report| {
             counted.count(report);
             shown.keep(report);
-            told(report);
+
+            // The page has stand-ins of its own for what it keeps.
+            let mut report = report.clone();
+            rules.for_another_report().conceal(&mut report);
+            told(&report);
         });
         let receiver = Arc::new(self.receiver(counters, context, &publish, &latest)?);
         let page = Arc::new(Page::new(&receiver, latest, violations, self.checks.clone()));

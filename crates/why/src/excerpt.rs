@@ -7,6 +7,7 @@ use super::place::{Ending, Place};
 use crate::outcome::{FaultWindow, RunExcerpt};
 use causet_checkers::beginning;
 use causet_execution::excerpt::{draw, with_partners};
+use causet_traces::private::secret_around;
 use std::collections::BTreeMap;
 
 /// The maximum number of messages of a disturbance, and of those that an operation caused.
@@ -94,11 +95,14 @@ pub(super) fn short_name(clues: &Clues<'_>, name: &str) -> String {
     short(&clues.privacy.text(name))
 }
 
-/// Shortens a value at its beginning, since the latest data is mostly at the end.
+/// Shortens a value at its beginning, since the latest data is mostly at the end. A secret stays whole, for redaction to recognize it.
 pub(super) fn short(value: &dyn std::fmt::Display) -> String {
     let text = value.to_string();
-    match text.chars().count().checked_sub(MAX_VALUE) {
-        Some(excess @ 1..) => ['…'].into_iter().chain(text.chars().skip(excess + 1)).collect(),
-        _ => text,
+    let Some(excess @ 1..) = text.chars().count().checked_sub(MAX_VALUE) else { return text };
+
+    let cut = beginning(&text, excess + 1).len();
+    match secret_around(&text, cut).map_or(cut, |secret| secret.start) {
+        0 => text,
+        cut => format!("…{}", &text[cut..]),
     }
 }

@@ -302,8 +302,10 @@ impl Copier<'_> {
     fn pairs(&self, span: StoredSpan<'_>, rows: Rows) -> Pairs {
         let all = self.store.attributes().pairs(rows).map(|(key, value)| (self.store.text(key), value));
         let more = all.len().saturating_sub(ITEMS);
-        let mut shown: Pairs =
-            all.take(ITEMS).map(|(name, value)| (cut(name), self.value(span, name, value, 0))).collect();
+        let mut shown: Pairs = all
+            .take(ITEMS)
+            .map(|(name, value)| (cut(&self.privacy.message(name)), self.value(span, name, value, 0)))
+            .collect();
 
         let stack = shown.iter().position(|(name, _)| name == ExceptionField::Stack.name());
         if let Some(at) = stack
@@ -325,7 +327,8 @@ impl Copier<'_> {
             Any::Bytes(id) => hex::encode(self.store.attributes().bytes(id)),
             Any::List(_) | Any::Map(_) if depth > 3 => return "…".to_owned(),
             Any::List(rows) => {
-                return format!("[{}]", self.items(rows, |_, item| self.value(span, name, item, depth + 1)));
+                let items = self.items(rows, |_, item| self.value(span, name, item, depth + 1));
+                return format!("[{}]", self.privacy.list(name, &items));
             }
             Any::Map(rows) => {
                 return format!("{{{}}}", self.items(rows, |key, item| self.field(span, name, key, item, depth + 1)));
@@ -340,7 +343,7 @@ impl Copier<'_> {
         if self.privacy.hides(map) {
             format!("{}: {}", self.privacy.stand_in(key), self.value(span, map, value, depth))
         } else {
-            format!("{key}: {}", self.value(span, &format!("{map}.{key}"), value, depth))
+            format!("{}: {}", self.privacy.message(key), self.value(span, &format!("{map}.{key}"), value, depth))
         }
     }
 

@@ -131,7 +131,7 @@ impl Live {
                 if let Some(mut news) = news {
                     privacy.learn(&snapshot.data.spans);
                     privacy.conceal(&mut news);
-                    privacy.forget();
+                    drop(privacy.take_learned());
                     publish(&news);
                 }
                 *shown.lock().unwrap_or_else(PoisonError::into_inner) = snapshot;

@@ -60,21 +60,22 @@ fn draw(
     let store = data.spans.repaired().store;
     let mut glance = Glance::default();
     exhibit_glance(&store, &report.analysis, privacy, &mut glance);
+
+    // Each result has only the operations that its search began with, and its input is always the same.
+    let dated =
+        |(time, result): &(u64, CheckResult)| CheckResult { operations: 0, input: moment(*time), ..result.clone() };
+    report.results.extend(results.iter().map(dated));
     privacy.conceal(&mut report);
 
     // The verdict of a report is about one run; the headline says what is wrong now.
     let violations = *total;
     let mut headline = Vec::from_iter((violations > 0).then(|| counted(violations, "violation")));
     if violations > 0 {
-        headline.extend(summary.clone());
+        headline.extend(summary.iter().map(|summary| privacy.text(summary)));
     }
     if violations == 0 || !report.analysis.findings.is_empty() {
         headline.extend(findings_in_words(&report));
     }
-    // Each result has only the operations that its search began with, and its input is always the same.
-    let dated =
-        |(time, result): &(u64, CheckResult)| CheckResult { operations: 0, input: moment(*time), ..result.clone() };
-    report.results.extend(results.iter().map(dated));
     report.inputs.clear();
     let mut exhibits = Exhibits::default();
     exhibit_traces(&store, &report, TRACES, privacy, &mut exhibits, &mut glance);

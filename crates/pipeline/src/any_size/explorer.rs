@@ -126,7 +126,8 @@ impl Explorer {
         self.check_complete(&errors)?;
 
         let services = all.names.iter().map(|[service, ..]| context.privacy().attribute("service.name", service, None));
-        Ok(SearchTerms { services: services.collect(), attributes: all.keys })
+        let attributes = all.keys.iter().map(|key| context.privacy().message(key));
+        Ok(SearchTerms { services: services.collect(), attributes: attributes.collect() })
     }
 
     /// The first `limit` traces with a span in the scope.

@@ -18,6 +18,7 @@ use causet_report::outcome::{
 };
 use causet_systems::sim::Run;
 use causet_traces::conditions::ExceptionField;
+use causet_traces::private::omitting;
 use causet_traces::store::{PositionUnit, ReadPosition, SpanStore};
 use foldhash::HashMap;
 use std::collections::{BTreeMap, BTreeSet};
@@ -326,9 +327,5 @@ fn cut(text: String) -> String {
     if text.len() <= TEXT {
         return text;
     }
-    format!(
-        "{} … {}",
-        &text[..text.floor_char_boundary(TEXT / 2)],
-        &text[text.ceil_char_boundary(text.len() - TEXT / 2)..]
-    )
+    omitting(&text, text.floor_char_boundary(TEXT / 2)..text.ceil_char_boundary(text.len() - TEXT / 2), " … ")
 }

@@ -24,7 +24,8 @@ pub fn exhibit_glance(store: &SpanStore, analysis: &Analysis, privacy: &Privacy,
     let events = store.iter().flat_map(StoredSpan::events);
     let of_events = events.flat_map(|event| store.attributes().pairs(event.attributes)).map(|(key, _)| store.text(key));
     let keys: BTreeSet<&str> = of_events.chain(attribute_keys(store)).collect();
-    glance.private_keys = keys.into_iter().filter(|key| !privacy.is_public(key)).map(str::to_owned).collect();
+    glance.private_keys =
+        keys.into_iter().filter(|key| !privacy.is_public(key)).map(|key| privacy.message(key)).collect();
 }
 
 /// A trace with times.

@@ -191,6 +191,12 @@ impl Coverage {
         self
     }
 
+    /// Stresses the same omissions as a copy whose reasons have other words.
+    pub(super) fn stress_like(&mut self, copy: &Self) {
+        let stressed = self.rest.iter().zip(&copy.rest).filter(|(_, other)| copy.stresses(other));
+        self.stressed = stressed.map(|(omission, _)| omission.reason.clone()).collect();
+    }
+
     pub(super) fn stresses(&self, omission: &Omission) -> bool {
         self.stressed.contains(&omission.reason)
     }

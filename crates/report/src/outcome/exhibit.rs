@@ -142,6 +142,22 @@ pub struct ShownFault {
 }
 
 impl ShownHistory {
+    /// Replaces the operations, states, keys and processes by what `edit` makes of them.
+    #[doc(hidden)]
+    pub fn edit_texts(&mut self, edit: &dyn Fn(&str) -> String) {
+        let mut texts = ShownTexts::default();
+        let labels = self.operations.iter_mut().map(|operation| &mut operation.label);
+        for text in labels.chain(self.steps.iter_mut().flatten().map(|step| &mut step.state)) {
+            *text = texts.add(&edit(self.texts.get(*text)));
+        }
+        self.texts = texts;
+
+        let of_keys = self.keys.iter_mut().flat_map(|key| key.initial.iter_mut().chain([&mut key.name]));
+        for text in of_keys.chain(&mut self.processes) {
+            *text = edit(text);
+        }
+    }
+
     /// Places faults among the operations. `times` gives the call and the return of an operation by the clock of the
     /// faults.
     #[doc(hidden)]

@@ -182,6 +182,35 @@ impl Report {
         serde_json::to_string_pretty(self).expect("a report is plain data")
     }
 
+    /// Takes over the fields that JSON does not have, from the report of which this is an edited copy.
+    #[doc(hidden)]
+    pub fn take_unserialized(&mut self, original: &mut Self) {
+        self.has_overlapping_writes = original.has_overlapping_writes;
+        self.exhibits = std::mem::take(&mut original.exhibits);
+        self.glance = std::mem::take(&mut original.glance);
+
+        let (analysis, before) = (&mut self.analysis, &mut original.analysis);
+        analysis.affected = before.affected.take();
+        for (finding, before) in analysis.findings.iter_mut().zip(&before.findings) {
+            finding.is_informational = before.is_informational;
+        }
+        for (cause, before) in analysis.root_causes.iter_mut().zip(&before.root_causes) {
+            cause.is_zone = before.is_zone;
+        }
+        for (coverage, before) in analysis.trace_coverage.iter_mut().zip(&before.trace_coverage) {
+            coverage.stress_like(before);
+        }
+
+        if let Some((gate, before)) = self.gate.as_mut().zip(original.gate.as_mut()) {
+            for (expectation, before) in gate.expectations.iter_mut().zip(&mut before.expectations) {
+                expectation.values = std::mem::take(&mut before.values);
+            }
+            for (coverage, before) in gate.coverage.iter_mut().zip(&before.coverage) {
+                coverage.stress_like(before);
+            }
+        }
+    }
+
     /// The report after an edit of the texts in its JSON; `None` if the edit says that it changed nothing.
     /// It is not generic: each crate that reads a report from JSON would get a megabyte of code.
     #[inline(never)]

@@ -96,6 +96,16 @@ impl Wanted {
         shown.split('‹').any(|part| self.is_in(part.split_once('›').map_or(part, |(_, after)| after)))
     }
 
+    /// Whether the text is in an item that another one labels, as in `[backup, --password, hunter2]`.
+    fn is_hidden_in_list(&self, store: &SpanStore, name: &str, rows: Rows) -> bool {
+        let texts = store.attributes().pairs(rows).filter_map(|(_, item)| match item {
+            Any::Str(text) => Some(store.text(text)),
+            _ => None,
+        });
+        let recorded = Vec::from_iter(texts).join(", ");
+        self.is_in(&recorded) && !self.is_between_stand_ins(&self.privacy.list(name, &recorded))
+    }
+
     /// For a name or a sentence.
     fn is_shown_in(&self, recorded: &str) -> bool {
         self.is_in(recorded) && self.is_between_stand_ins(&self.privacy.text(recorded))
@@ -127,6 +137,7 @@ impl Values<'_> {
             Any::Bool(flag) => text.parse() == Ok(flag) && privacy.is_public(name),
             Any::List(rows) if depth <= MAX_DEPTH => {
                 store.attributes().pairs(rows).any(|(_, item)| self.has(span, name, item, depth + 1))
+                    && !self.wanted.is_hidden_in_list(store, name, rows)
             }
             Any::Map(rows) if depth <= MAX_DEPTH && !privacy.hides(name) => store
                 .attributes()

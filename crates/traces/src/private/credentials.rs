@@ -55,6 +55,14 @@ const KINDS_OF_KEYS: &[&str] = &[
     "tls",
 ];
 
+/// A key that is named after one of these, as in `stripe.key`, is that of its API.
+#[rustfmt::skip]
+const VENDORS: &[&str] = &[
+    "adyen", "algolia", "amplitude", "anthropic", "braintree", "cloudflare", "cohere", "datadog", "deepl", "gemini", "groq", "honeycomb",
+    "mailchimp", "mailgun", "mapbox", "mistral", "mixpanel", "newrelic", "openai", "pagerduty", "paypal", "pinecone", "postmark",
+    "sendgrid", "stripe", "supabase", "twilio",
+];
+
 /// Before the word for a credential, these make it something else: `has_password`, `time_to_first_token`.
 const HARMLESS_BEFORE: &[&str] = &["fencing", "first", "has", "is", "per"];
 
@@ -152,7 +160,7 @@ fn credential_at(words: &[String], at: usize) -> Option<Credential> {
 
     let has_ending = |endings: &[&str]| endings.iter().any(|ending| word.ends_with(ending));
     let is_key = match ["key", "keys", "tokens"].iter().find_map(|ending| word.strip_suffix(ending)) {
-        Some("") => KINDS_OF_KEYS.contains(&previous),
+        Some("") => KINDS_OF_KEYS.contains(&previous) || VENDORS.contains(&previous),
         Some(kind) => KINDS_OF_KEYS.contains(&kind),
         None => false,
     };
@@ -181,7 +189,7 @@ fn are_forms(words: &[String]) -> bool {
 }
 
 /// In lower case, and without digits: `x`, `api` and `key` for `X-ApiKey2`.
-fn words_of(name: &str) -> Vec<String> {
+pub(super) fn words_of(name: &str) -> Vec<String> {
     let separated = super::in_snake_case(name);
     let words = separated.split(|letter: char| !letter.is_alphabetic());
     words.filter(|word| !word.is_empty()).map(str::to_owned).collect()

@@ -8,8 +8,11 @@
 //!
 //! Errors and logs have no grammar, and are often cut off. So a value without a clear end reaches to the next space, or to the end
 //! of the text if its quote is never closed. A colon also joins clauses, hosts and keys, so it labels less than `=` does.
+//! An ellipsis ends a value, since the sentence that quotes it goes on from there.
 
-use super::credentials::{Credential, announced_by};
+use super::credentials::{Credential, announced_by, words_of};
+use super::random::is_noise;
+use super::scan::{MASK, Secret, Source};
 use std::ops::Range;
 
 /// What precedes the credential in an `Authorization` header.
@@ -46,15 +49,11 @@ const MIN_RANDOM_BYTES: usize = 8;
 /// Of a port, a line or a count.
 const MAX_NUMBER_DIGITS: usize = 5;
 
-const PEM_LABEL: &str = "PRIVATE KEY-----";
+/// In operations, a shorter value of `session` or `signature` is that of a test.
+const MIN_AMBIGUOUS_BYTES: usize = 16;
 
-/// A credential in a text, by its bytes.
-pub struct LabelledValue {
-    /// Where its label begins.
-    pub start: usize,
-    /// Without its quotes.
-    pub value: Range<usize>,
-}
+/// The second is PGP's.
+const PEM_LABELS: &[&str] = &["PRIVATE KEY-----", "PRIVATE KEY BLOCK-----"];
 
 /// What joins a label and its value.
 #[derive(Clone, Copy, PartialEq, Eq)]
@@ -70,7 +69,7 @@ enum Joint {
 }
 
 /// The credentials in a text, in order. O(bytes).
-pub fn labelled_values(text: &str) -> Vec<LabelledValue> {
+pub(super) fn labelled_values(text: &str, source: Source) -> Vec<Secret> {
     let mut found = Vec::new();
     let mut previous = 0..0;
     let mut at = 0;
@@ -85,39 +84,65 @@ pub fn labelled_values(text: &str) -> Vec<LabelledValue> {
 
         at = end;
         previous = start..end;
-        if let Some(value) = private_key(text, start).or_else(|| value_after(text, label.clone())) {
+        if let Some(value) = private_key(text, start).or_else(|| value_after(text, label.clone(), source)) {
             at = value.end;
             previous = at..at;
-            found.push(LabelledValue { start: label.start, value });
+            if source != Source::Operations || !is_ordinary(text, &label, &value) {
+                found.push(Secret::after(label.start, value));
+            }
         }
     }
     found
 }
 
-pub(super) fn conceal_labelled_values(text: &str, stand_in: &dyn Fn(&str) -> String) -> String {
-    let mut shown = String::with_capacity(text.len());
-    let mut copied = 0;
-    for LabelledValue { value, .. } in labelled_values(text) {
-        shown += &text[copied..value.start];
-        copied = value.end;
-        shown += &stand_in(&text[value]);
+/// Whether a value with this label is a secret even in a history, where the token of a lock or the id of a session is a part
+/// of the proof.
+pub(super) fn is_secret_in_operations(label: &str, value: &str) -> bool {
+    let after_number = value.trim_start_matches(|letter: char| letter.is_ascii_digit() || letter == '-');
+    if is_placeholder(value) || after_number.is_empty() || after_number.starts_with([',', '}', ']']) {
+        return false;
     }
-    shown + &text[copied..]
+
+    match announced_by(label) {
+        Some(Credential::Ambiguous) if !is_short_for_password(label) => {
+            value.len() >= MIN_AMBIGUOUS_BYTES && !names_session(label)
+        }
+        Some(Credential::Generated) => value.len() >= MIN_RANDOM_BYTES,
+        _ => true,
+    }
+}
+
+/// Whether a labelled value in an operation is no secret after all. In `token:7f3a9c21`, the label is the namespace of a key.
+fn is_ordinary(text: &str, label: &Range<usize>, value: &Range<usize>) -> bool {
+    let name = &text[label.clone()];
+    let is_password = announced_by(name) == Some(Credential::Password) || is_short_for_password(name);
+    let is_key = &text[label.end..value.start] == ":" && !is_password;
+    is_key || !is_secret_in_operations(name, &text[value.clone()])
+}
+
+fn is_short_for_password(label: &str) -> bool {
+    words_of(label).last().is_some_and(|word| word == "pass" || word == "pw")
+}
+
+fn names_session(label: &str) -> bool {
+    words_of(label).last().is_some_and(|word| word == "session" || word == "sid")
 }
 
 /// The body of a key in PEM format.
 fn private_key(text: &str, at: usize) -> Option<Range<usize>> {
-    let body = text[at..].strip_prefix(PEM_LABEL)?;
+    let body = PEM_LABELS.iter().find_map(|label| text[at..].strip_prefix(label))?;
     let is_header = text[..at].rsplit('-').next().is_some_and(|words| words.starts_with("BEGIN "));
     if !is_header || body.starts_with('‹') {
         return None;
     }
 
     let start = text.len() - body.len();
-    Some(start..start + body.find("-----END").unwrap_or(body.len()))
+    let mut ends = body.match_indices(['-', '…']).map(|(at, _)| at);
+    let length = ends.find(|at| body[*at..].starts_with("-----END") || body[*at..].starts_with('…'));
+    Some(start..start + length.unwrap_or(body.len()))
 }
 
-fn value_after(text: &str, label: Range<usize>) -> Option<Range<usize>> {
+fn value_after(text: &str, label: Range<usize>, source: Source) -> Option<Range<usize>> {
     let (before, name, after) = (&text[..label.start], &text[label.clone()], &text[label.end..]);
 
     // An element of XML, unlike the parameter in the route `/reset/<token>`, is closed.
@@ -134,7 +159,7 @@ fn value_after(text: &str, label: Range<usize>) -> Option<Range<usize>> {
     }
 
     let after_verb = VERBS.iter().find_map(|verb| after.strip_prefix(verb).filter(|rest| rest.starts_with([' ', ':'])));
-    let (joint, rest) = joint_of(name, after_verb.unwrap_or(after))?;
+    let (joint, rest) = joint_of_value_field(after).or_else(|| joint_of(name, after_verb.unwrap_or(after)))?;
     let start = text.len() - rest.len();
     if joint == Joint::Space {
         return value_after_space(text, name, start);
@@ -142,7 +167,14 @@ fn value_after(text: &str, label: Range<usize>) -> Option<Range<usize>> {
 
     let credential = announced_by(name)?;
     let is_path = before.ends_with('/');
-    if rest.starts_with('‹') || joint == Joint::Colon && (is_path || credential == Credential::Ambiguous) {
+    if rest.starts_with('‹') || joint == Joint::Colon && is_path {
+        return None;
+    }
+    if joint == Joint::Colon && credential == Credential::Ambiguous {
+        return ambiguous_value(text, &label, start);
+    }
+    // The items of a structured value speak for themselves.
+    if source == Source::Operations && rest.starts_with(['[', '{']) {
         return None;
     }
     if let Some(value) = enclosed(text, start) {
@@ -167,6 +199,31 @@ fn value_after(text: &str, label: Range<usize>) -> Option<Range<usize>> {
         _ => false,
     };
     (!is_harmless && !is_placeholder(word) && !is_among(NO_VALUES, word)).then_some(value)
+}
+
+/// After `auth:` or `pass:`, a port or a clause is more likely than a credential. But Go prints a struct as `{User:app Pass:hunter2}`.
+fn ambiguous_value(text: &str, label: &Range<usize>, start: usize) -> Option<Range<usize>> {
+    let name = &text[label.clone()];
+    let is_field = start == label.end + 1 && is_short_for_password(name);
+    if !is_field && (start == label.end + 1 || names_session(name)) {
+        return None;
+    }
+
+    let quoted = if is_field { enclosed(text, start) } else { None };
+    let value = quoted.unwrap_or_else(|| word_at(text, start));
+    let word = &text[value.clone()];
+    let is_credential = if is_field { !is_small_number(word) && !is_among(NO_VALUES, word) } else { is_random(word) };
+    (is_credential && !is_placeholder(word)).then_some(value)
+}
+
+/// The joint in a pair of a name and a value, as in Kubernetes's `{"name": "DB_PASSWORD", "value": "…"}`.
+fn joint_of_value_field(after: &str) -> Option<(Joint, &str)> {
+    let field = after.trim_start_matches(['\\', '"', '\'', ',', ' ', '\n']);
+    let rest = field.strip_prefix("value").or_else(|| field.strip_prefix("Value"))?;
+    match joint_of("value", rest)? {
+        (Joint::Space, _) => None,
+        (_, rest) => Some((Joint::Assignment, rest)),
+    }
 }
 
 /// Also returns the text from where the value begins.
@@ -220,19 +277,26 @@ fn value_after_space(text: &str, label: &str, start: usize) -> Option<Range<usiz
         let is_base64 = word.bytes().all(|byte| byte.is_ascii_alphanumeric() || b"+/=".contains(&byte));
         is_base64 && word.len() >= 8 && word.len().is_multiple_of(4) && !is_plain_word(word)
     } else {
-        let is_random = word.len() >= MIN_RANDOM_BYTES
-            && word.contains(|letter: char| letter.is_ascii_digit())
-            && word.contains(|letter: char| letter.is_ascii_alphabetic())
-            && word.trim_end_matches('=').chars().all(is_of_label);
         // `AUTH` is the command of Redis.
-        is_random
+        is_random(word)
             && (label == "AUTH" || announced_by(label).is_some_and(|credential| credential != Credential::Ambiguous))
     };
     (is_credential && !is_placeholder(word)).then_some(value)
 }
 
+/// Whether a word stands out from prose: by its digits, or by capitals that begin no words.
+pub(super) fn is_random(word: &str) -> bool {
+    if word.len() < MIN_RANDOM_BYTES {
+        return false;
+    }
+
+    let has_digits = word.contains(|letter: char| letter.is_ascii_digit());
+    let is_mixed = has_digits && word.contains(|letter: char| letter.is_ascii_alphabetic()) || is_noise(word);
+    is_mixed && word.trim_end_matches('=').chars().all(is_of_label)
+}
+
 /// The inside of the quotes or brackets that begin here, also after a prefix as in `b'…'` and `Some("…")`.
-fn enclosed(text: &str, start: usize) -> Option<Range<usize>> {
+pub(super) fn enclosed(text: &str, start: usize) -> Option<Range<usize>> {
     let rest = &text[start..];
     let opening = ["b'", "b\"", "Some(\"", "\\\"", "\\'", "\"", "'", "[", "{"];
     let opening = opening.into_iter().find(|opening| rest.starts_with(opening))?;
@@ -240,7 +304,7 @@ fn enclosed(text: &str, start: usize) -> Option<Range<usize>> {
 
     let length = match opening {
         "[" | "{" => closing_bracket(inside),
-        "\\\"" | "\\'" => inside.find(opening),
+        "\\\"" | "\\'" => position_or_ellipsis(inside, |rest| rest.starts_with(opening.as_bytes())),
         _ => closing_quote(inside, opening.as_bytes()[opening.len() - 1]),
     };
     let length = length.unwrap_or(inside.len());
@@ -256,11 +320,17 @@ fn enclosed(text: &str, start: usize) -> Option<Range<usize>> {
     (!is_parameter).then_some(value)
 }
 
+/// The first position at which the rest of the text is an end, or begins with an ellipsis.
+fn position_or_ellipsis(text: &str, mut is_end: impl FnMut(&[u8]) -> bool) -> Option<usize> {
+    let bytes = text.as_bytes();
+    (0..bytes.len()).find(|at| bytes[*at..].starts_with("…".as_bytes()) || is_end(&bytes[*at..]))
+}
+
 fn closing_quote(inside: &str, quote: u8) -> Option<usize> {
     let mut is_escaped = false;
-    inside.bytes().position(|byte| {
-        let closes = byte == quote && !is_escaped;
-        is_escaped = byte == b'\\' && !is_escaped;
+    position_or_ellipsis(inside, |rest| {
+        let closes = rest[0] == quote && !is_escaped;
+        is_escaped = rest[0] == b'\\' && !is_escaped;
         closes
     })
 }
@@ -279,7 +349,7 @@ fn closing_bracket(inside: &str) -> Option<usize> {
 
 /// Up to the next space, without the punctuation of the sentence around it.
 fn word_at(text: &str, start: usize) -> Range<usize> {
-    let word = &text[start..end_of(text, start, char::is_whitespace)];
+    let word = &text[start..end_of(text, start, |letter| letter.is_whitespace() || letter == '…')];
     start..start + word.trim_end_matches([',', ';', ':', '.', ')', ']', '}', '"', '\'', '`']).len()
 }
 
@@ -295,7 +365,7 @@ fn is_among(words: &[&str], word: &str) -> bool {
     words.iter().any(|known| known.eq_ignore_ascii_case(word))
 }
 
-fn is_plain_word(word: &str) -> bool {
+pub(super) fn is_plain_word(word: &str) -> bool {
     let rest = word.strip_prefix(|letter: char| letter.is_ascii_uppercase()).unwrap_or(word);
     (1..=MAX_WORD_BYTES).contains(&word.len()) && rest.bytes().all(|byte| byte.is_ascii_lowercase())
 }
@@ -325,9 +395,10 @@ fn is_identifier(word: &str) -> bool {
 }
 
 /// A stand-in, a mask, or the parameter of a statement or a route.
-fn is_placeholder(value: &str) -> bool {
+pub(super) fn is_placeholder(value: &str) -> bool {
     !value.contains(char::is_alphanumeric)
         || is_stand_in(value)
+        || value.strip_suffix(MASK).is_some_and(|scheme| is_among(SCHEMES, scheme.trim_end()))
         || value.strip_prefix('$').is_some_and(is_small_number)
         || value.strip_prefix('{').is_some_and(is_plain_word)
         || value == "%s"

@@ -8,6 +8,7 @@
 //! db.query.parameter.0                                 ann    ‹1›
 //! url.full                  https://shop/reset?token=8f3a1    https://shop/reset?‹2›
 //! exception.message              refused: password=hunter2    refused: password=‹3›
+//! status                     bad credentials: ghp_R8x2…    bad credentials: ‹4›
 //! ```
 //!
 //! A stand-in is a serial number. Unlike a hash, it says nothing about its value, so no guess can be tested against it; and
@@ -15,16 +16,27 @@
 //!
 //! Code that shows an attribute asks [`Privacy::attribute`], and code that shows a value of a statement [`Privacy::stand_in`].
 //! An analysis that puts a value into a sentence declares it as a [`Quotation`](causet_report::outcome::Quotation).
-//! A finished report passes through [`Privacy::conceal`].
+//! A finished report passes through [`Privacy::conceal`], and any other message through [`Privacy::message`].
+//!
+//! `sources` judges an attribute by its name, and `secrets` finds the credentials in any text. `operations` keeps counterexamples
+//! proofs, and `masks` has the fixed placeholders of snapshots.
 
 mod credentials;
 mod labels;
+mod logins;
+mod masks;
+mod operations;
 mod quotes;
+mod random;
 mod report;
+mod scan;
+mod secrets;
 mod sources;
+mod tokens;
 mod urls;
 
-pub use labels::{LabelledValue, labelled_values};
+pub use masks::{masked_name, strictly_masked_name, without_secrets};
+pub use secrets::{omitting, secret_around};
 pub use urls::is_route_pattern;
 
 use crate::ids::templates;
@@ -34,12 +46,18 @@ use crate::store::{Any, SpanStore, StoredSpan, Sym};
 use foldhash::{HashMap, HashSet};
 use globset::GlobSet;
 use quotes::{Quote, Quotes};
+use scan::Source;
+use secrets::secrets_in;
+use serde::{Deserialize, Serialize};
 use sources::Exposure;
+use std::collections::BTreeSet;
 use std::hash::{BuildHasher, RandomState};
 use std::sync::{Mutex, MutexGuard, OnceLock, PoisonError};
 
 /// A shorter value can't be told from the other words and numbers of a sentence.
 const MIN_QUOTED_BYTES: usize = 6;
+/// Of each cache. A server sees new names for weeks.
+const MAX_CACHED: usize = 100_000;
 
 /// What one report hides, and the stand-ins that it has used so far. The default hides private values.
 #[derive(Default)]
@@ -50,7 +68,27 @@ pub struct Privacy {
     /// By the hash of a value, since a body may be large.
     numbers: Mutex<HashMap<u64, usize>>,
     hasher: RandomState,
-    quotes: Mutex<Quotes>,
+    learned: Mutex<Learned>,
+    /// Most spans repeat the names and values of others, so each is examined once.
+    attributes: Mutex<HashMap<String, AttributeRules>>,
+    /// The hashes of texts that have no secret.
+    harmless_texts: Mutex<HashSet<u64>>,
+}
+
+/// What [`Privacy::learn`] has found in spans. The workers of a cluster send it to their driver, which has no spans.
+#[derive(Default, Serialize, Deserialize)]
+pub struct Learned {
+    has_spans: bool,
+    quotes: Quotes,
+    /// Words that look random, and are known to be the ids of instances, or keys and values of operations.
+    ordinary_words: BTreeSet<String>,
+}
+
+/// What the name of an attribute says about its values.
+#[derive(Clone, Copy)]
+struct AttributeRules {
+    exposure: Exposure,
+    source: Source,
 }
 
 fn lock<T>(mutex: &Mutex<T>) -> MutexGuard<'_, T> {
@@ -105,15 +143,21 @@ impl Privacy {
     /// statement is hidden.
     pub fn attribute(&self, name: &str, value: &str, span: Option<StoredSpan<'_>>) -> String {
         match (self.exposure(name), span) {
-            (Exposure::Public, _) => self.text(value),
+            (Exposure::Public, _) => self.text_of(value, self.about(name).source),
             (Exposure::Url, _) => {
                 // A JDBC URL has its password after a semicolon, and a servlet's path its session.
                 let url = urls::conceal_url(value, &|part| self.stand_in(part));
-                labels::conceal_labelled_values(&url, &|value| self.stand_in(value))
+                self.without_secrets(&url, Source::Prose)
             }
             (Exposure::Statement, Some(span)) => self.statement(value, database_system(span)),
             (Exposure::Statement | Exposure::Private, _) => self.stand_in(value),
         }
+    }
+
+    /// What a report shows for the items of a list, each of which is already concealed. One may be the label of the next, as in
+    /// `[backup, --password, hunter2]`.
+    pub fn list(&self, name: &str, items: &str) -> String {
+        self.without_secrets(items, self.about(name).source)
     }
 
     /// Whether all of an attribute is hidden, with the keys of a map.
@@ -132,37 +176,108 @@ impl Privacy {
         } else if self.configured.get().is_some_and(|names| names.is_match(name)) {
             Exposure::Private
         } else {
-            Exposure::of(name)
+            self.about(name).exposure
         }
     }
 
-    /// What a report shows for a name or a sentence: no private parts of URLs, no value that it labels as a credential, and
-    /// nothing that [`Privacy::learn`] has found.
+    fn about(&self, attribute: &str) -> AttributeRules {
+        let mut known = lock(&self.attributes);
+        if let Some(rules) = known.get(attribute) {
+            return *rules;
+        }
+
+        let source = if random::announces_id(attribute) { Source::Id } else { Source::Prose };
+        let rules = AttributeRules { exposure: Exposure::of(attribute), source };
+        if known.len() < MAX_CACHED {
+            known.insert(attribute.to_owned(), rules);
+        }
+        rules
+    }
+
+    /// What a report shows for a name or a sentence: no private parts of URLs, no credential, and nothing that
+    /// [`Privacy::learn`] has found.
     pub fn text(&self, text: &str) -> String {
+        self.text_of(text, Source::Prose)
+    }
+
+    /// What may be printed of an error or a note that quotes an input. The URLs in it keep their queries, since the user wrote them.
+    pub fn message(&self, text: &str) -> String {
+        self.without_secrets(text, Source::Prose)
+    }
+
+    fn text_of(&self, text: &str, source: Source) -> String {
         if self.shows_values {
             return text.to_owned();
         }
 
-        let text = lock(&self.quotes).replace(text, |quoted, quote| match quote {
+        let text = lock(&self.learned).quotes.replace(text, |quoted, quote| match quote {
             Quote::Statement { system } => self.statement(quoted, system),
-            Quote::Value => self.stand_in(quoted),
+            Quote::Value | Quote::Secret(_) => self.stand_in(quoted),
         });
         let text = urls::conceal_urls_in(&text, &|part| self.stand_in(part));
-        labels::conceal_labelled_values(&text, &|value| self.stand_in(value))
+        self.without_secrets(&text, source)
+    }
+
+    fn without_secrets(&self, text: &str, source: Source) -> String {
+        let hash = self.hasher.hash_one((text, source));
+        if self.shows_values || lock(&self.harmless_texts).contains(&hash) {
+            return text.to_owned();
+        }
+
+        let mut secrets = secrets_in(text, source);
+        if secrets.is_empty() {
+            let mut harmless = lock(&self.harmless_texts);
+            if harmless.len() >= MAX_CACHED {
+                harmless.clear();
+            }
+            harmless.insert(hash);
+            return text.to_owned();
+        }
+
+        let learned = lock(&self.learned);
+        secrets.retain(|secret| !secret.is_guess || !learned.ordinary_words.contains(&text[secret.value.clone()]));
+        secrets::replace(text, &secrets, |secret| self.stand_in(&text[secret.value.clone()]))
     }
 
     /// Finds the private texts of a store that analyses may put into their sentences. O(spans), and O(attributes) if further
     /// attributes are hidden.
     pub fn learn(&self, store: &SpanStore) {
-        if !self.shows_values {
+        if !self.shows_values && !store.is_empty() {
+            lock(&self.learned).has_spans = true;
+            self.learn_instances(store);
             self.learn_names(store);
             self.learn_configured_values(store);
         }
     }
 
-    /// Frees what [`Privacy::learn`] has found, for a stream of reports. The stand-ins stay.
-    pub fn forget(&self) {
-        *lock(&self.quotes) = Quotes::default();
+    /// Gives away what [`Privacy::learn`] has found. The stand-ins stay.
+    pub fn take_learned(&self) -> Learned {
+        std::mem::take(&mut lock(&self.learned))
+    }
+
+    /// Adds what was found in other spans.
+    pub fn add_learned(&self, other: Learned) {
+        let mut learned = lock(&self.learned);
+        learned.has_spans |= other.has_spans;
+        learned.quotes.merge(other.quotes);
+        learned.ordinary_words.extend(other.ordinary_words);
+    }
+
+    /// Sentences name an instance without saying that this is an id.
+    fn learn_instances(&self, store: &SpanStore) {
+        let mut seen = HashSet::default();
+        for (key, value) in store.resources().iter().flat_map(|resource| store.attributes().pairs(resource.attributes))
+        {
+            if let Any::Str(value) = value
+                && seen.insert((key, value))
+                && self.about(store.text(key)).source == Source::Id
+                && self.is_public(store.text(key))
+            {
+                let id = store.text(value);
+                let words = random::random_words(id).into_iter().map(|word| id[word].to_owned());
+                lock(&self.learned).ordinary_words.extend(words);
+            }
+        }
     }
 
     /// Some instrumentation names a span after its statement, or after the beginning of it.
@@ -186,10 +301,10 @@ impl Privacy {
             if replace_values(quoted, system, |_| "?".to_owned()) != quoted {
                 let repaired: Vec<String> = templates(quoted).collect();
                 for text in repaired.iter().map(String::as_str).chain([quoted]) {
-                    lock(&self.quotes).insert(text, Quote::Statement { system: system.to_owned() });
+                    lock(&self.learned).quotes.insert(text, Quote::Statement { system: system.to_owned() });
                 }
                 // Errors quote names with escapes, which would mislead the tokenizer.
-                lock(&self.quotes).insert(&quoted.escape_debug().to_string(), Quote::Value);
+                lock(&self.learned).quotes.insert(&quoted.escape_debug().to_string(), Quote::Value);
             }
         }
     }
@@ -202,7 +317,7 @@ impl Privacy {
         let rows = of_resources.chain(store.iter().map(StoredSpan::attributes)).chain(of_events);
 
         let mut is_hidden = HashMap::default();
-        let mut quotes = lock(&self.quotes);
+        let quotes = &mut lock(&self.learned).quotes;
         for (key, value) in rows.flat_map(|rows| store.attributes().pairs(rows)) {
             if let Any::Str(value) = value
                 && *is_hidden.entry(key).or_insert_with(|| names.is_match(store.text(key)))
@@ -213,16 +328,6 @@ impl Privacy {
             }
         }
     }
-}
-
-/// A name for a file that is committed. Unlike a stand-in, the mask is the same in every run.
-pub fn masked_name(name: &str) -> String {
-    urls::conceal_urls_in(name, &|_| "***".to_owned())
-}
-
-/// A [`masked_name`] in which a regular expression is masked like a URL, as in the files of release 0.1.4.
-pub fn strictly_masked_name(name: &str) -> String {
-    urls::conceal_words(name, &|_| "***".to_owned())
 }
 
 /// The end of a span's name, from where it has the first two words of its statement.

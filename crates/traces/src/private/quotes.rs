@@ -1,15 +1,21 @@
 //! Finds known private texts in sentences. The set grows between searches, which rules out an automaton.
 
+use serde::{Deserialize, Serialize};
 use std::collections::BTreeMap;
 use std::ops::Bound;
 
 /// What a private text is.
+#[derive(Serialize, Deserialize)]
 pub(super) enum Quote {
-    Statement { system: String },
+    Statement {
+        system: String,
+    },
     Value,
+    /// One spelling of this secret in an operation.
+    Secret(String),
 }
 
-#[derive(Default)]
+#[derive(Default, Serialize, Deserialize)]
 pub(super) struct Quotes(BTreeMap<String, Quote>);
 
 /// A text that was shortened with `…` is recognized if this much of it is left.
@@ -20,6 +26,10 @@ impl Quotes {
         if !self.0.contains_key(text) {
             self.0.insert(text.to_owned(), quote);
         }
+    }
+
+    pub(super) fn merge(&mut self, other: Self) {
+        self.0.extend(other.0);
     }
 
     /// Replaces each known text that is not a part of a longer word.
@@ -38,7 +48,17 @@ impl Quotes {
             }
 
             let rest = &text[at..];
-            let shortened = ellipses.peek().and_then(|ellipsis| self.shortened_prefix(rest, ellipsis - at));
+            let head = ellipses.peek().map(|ellipsis| &text[at..*ellipsis.max(&at)]);
+            if let Some(head) = head
+                && let Some(quote) = self.shortened_secret(head)
+            {
+                shown += &text[copied..at];
+                shown += &replacement(head, quote);
+                copied = at + head.len();
+                continue;
+            }
+
+            let shortened = head.and_then(|head| self.shortened_prefix(rest, head.len()));
             if let Some((length, known)) = shortened.or_else(|| self.longest_prefix(rest)) {
                 shown += &text[copied..at];
                 shown.push_str(&replacement(known, &self.0[known]));
@@ -62,6 +82,19 @@ impl Quotes {
             limit = &text[..text.floor_char_boundary(common.min(known.len().saturating_sub(1)))];
         }
         None
+    }
+
+    /// The secret of which only this head is left. If several have it, as JWTs do, it is a value of its own: to name one of
+    /// them could make a proof wrong.
+    fn shortened_secret(&self, head: &str) -> Option<&Quote> {
+        if head.len() < MIN_SHORTENED_BYTES {
+            return None;
+        }
+
+        let later = self.0.range::<str, _>((Bound::Included(head), Bound::Unbounded));
+        let mut candidates = later.take_while(|(known, _)| known.starts_with(head)).map(|(_, quote)| quote);
+        let first = candidates.next().filter(|quote| matches!(quote, Quote::Secret(_)))?;
+        Some(if candidates.next().is_none() { first } else { &Quote::Value })
     }
 
     /// The known text with which a text begins if an ellipsis stands for its middle or its end, after the length of what is left.

@@ -142,8 +142,11 @@ const HARMLESS_OF_MODELS: &[&str] = &[
 const CONTENTS: &[&str] = &[
     "args",
     "arguments",
+    "argv",
     "baggage",
     "body",
+    "cmdline",
+    "commandline",
     "completion",
     "content",
     "cookie",
@@ -170,7 +173,6 @@ const OTHER_CONTENTS: &[&str] = &[
     "data",
     "graphql.document",
     "graphql.source",
-    "process.command_line",
     "redis.raw_command",
     "url.fragment",
     "url.password",
@@ -207,8 +209,12 @@ impl Exposure {
         for (at, word) in words.iter().enumerate() {
             let rest = &words[at + 1..];
             // Metadata are the headers of gRPC.
-            if matches!(*word, "header" | "headers") || *word == "metadata" && matches!(words[0], "rpc" | "grpc") {
+            let is_header = matches!(*word, "header" | "headers" | "trailer" | "trailers");
+            if is_header || *word == "metadata" && matches!(words[0], "rpc" | "grpc") {
                 return Self::public_if(HARMLESS_HEADERS.contains(&&*rest.join("_")));
+            }
+            if *word == "command" && rest == ["line"] {
+                return Self::Private;
             }
             if CONTENTS.contains(word) {
                 return Self::public_if(!rest.is_empty() && rest.iter().all(|word| MEASURES.contains(word)));

@@ -2,6 +2,10 @@
 //!
 //! Recorded URLs are often relative, cut off or not escaped, so a parser would refuse just those that matter.
 
+use super::labels::{is_plain_word, is_random};
+use super::scan::{MASK, Secret};
+use std::ops::Range;
+
 type StandIn<'a> = &'a dyn Fn(&str) -> String;
 
 /// For a text that is one URL, or a path with its query.
@@ -46,9 +50,26 @@ pub(super) fn conceal_words(text: &str, stand_in: StandIn<'_>) -> String {
     )
 }
 
-/// Leaves the queries and fragments.
-pub(super) fn conceal_logins_in(text: &str, stand_in: StandIn<'_>) -> String {
-    replace_words(text, |word| without_credentials(word, stand_in))
+/// The logins of the URLs in a text, also of one that is cut off before its host. O(bytes).
+pub(super) fn logins_in(text: &str) -> Vec<Secret> {
+    let mut found = Vec::new();
+    if !text.contains('@') && !text.contains("://") {
+        return found;
+    }
+
+    let mut start = 0;
+    for piece in text.split_inclusive(|letter| ends_word(letter) || letter == '…') {
+        let word = piece.trim_end_matches(|letter| ends_word(letter) || "….,:;')]\\".contains(letter));
+        // Messages about the user's own URLs keep the name of the account, with a mask if it has a password.
+        if let Some(login) = login_of(word).or_else(|| cut_login(word))
+            && (word[login.clone()].contains(':') || is_random(&word[login.clone()]))
+            && !word[login.clone()].ends_with(MASK)
+        {
+            found.push(Secret::after(start, start + login.start..start + login.end));
+        }
+        start += piece.len();
+    }
+    found
 }
 
 fn replace_words(text: &str, replace: impl Fn(&str) -> String) -> String {
@@ -75,25 +96,41 @@ fn has_query(word: &str) -> bool {
     path.contains('/') && !path.ends_with('(') && (is_bare_value || query.contains('='))
 }
 
-/// The name of the user goes too: it is often a token.
 fn without_credentials(url: &str, stand_in: StandIn<'_>) -> String {
-    let Some((scheme, rest)) = url.split_once("://") else { return without_login_of_dsn(url, stand_in) };
+    match login_of(url) {
+        Some(login) => [&url[..login.start], &stand_in(&url[login.clone()]), &url[login.end..]].concat(),
+        None => url.to_owned(),
+    }
+}
+
+/// It includes the name of the user, which is often a token.
+fn login_of(url: &str) -> Option<Range<usize>> {
+    let Some((_, rest)) = url.split_once("://") else { return login_of_dsn(url) };
     let authority = rest.split(['/', '?', '#']).next().unwrap_or_default();
 
     // A port that is no number is the beginning of a password with a slash.
     let port = authority.rsplit_once(':').filter(|_| !authority.ends_with(']')).map_or("", |(_, port)| port);
     let is_cut = !port.bytes().all(|byte| byte.is_ascii_digit());
-    match authority.rfind('@').or_else(|| rest.find('@').filter(|_| is_cut)) {
-        Some(at) => format!("{scheme}://{}{}", stand_in(&rest[..at]), &rest[at..]),
-        None => url.to_owned(),
-    }
+    let length = authority.rfind('@').or_else(|| rest.find('@').filter(|_| is_cut))?;
+
+    let start = url.len() - rest.len();
+    Some(start..start + length)
 }
 
 /// Go's driver for MySQL has no scheme: `app:password@tcp(db:3306)/shop`.
-fn without_login_of_dsn(word: &str, stand_in: StandIn<'_>) -> String {
-    let address = ["@tcp(", "@tcp6(", "@unix("].iter().find_map(|network| word.rfind(network));
-    match address.filter(|at| word[..*at].contains(':')) {
-        Some(at) => stand_in(&word[..at]) + &word[at..],
-        None => word.to_owned(),
-    }
+fn login_of_dsn(word: &str) -> Option<Range<usize>> {
+    let address = ["@tcp(", "@tcp6(", "@unix("].iter().find_map(|network| word.rfind(network))?;
+    word[..address].contains(':').then_some(0..address)
+}
+
+/// What is left of `postgres://app:hunter2@db` if a message quotes only its beginning.
+fn cut_login(url: &str) -> Option<Range<usize>> {
+    let (_, login) = url.split_once("://")?;
+    let (user, password) = login.split_once(':')?;
+
+    let is_port = password.starts_with(|letter: char| letter.is_ascii_digit() || "{$%".contains(letter))
+        && !password.trim_start_matches(|letter: char| letter.is_ascii_digit()).starts_with(char::is_alphabetic);
+    let is_name = is_plain_word(&password.to_ascii_lowercase()) && password.len() <= "https".len();
+    let is_address = user.contains(['/', '[', '.']) || password.contains(['/', '\\', ':']);
+    (!password.is_empty() && !is_port && !is_name && !is_address).then(|| url.len() - login.len()..url.len())
 }

@@ -7,10 +7,11 @@
 use super::aliases::{FileNames, has_path};
 use super::{Access, Target};
 use crate::calls::{Databases, Family};
+use crate::outcome::fingerprint;
 use crate::statements::{shape, summary};
 use crate::store::{SpanKind, SpanStore, StoredSpan, Sym};
 use causet_traces::ids::without_id_words;
-use causet_traces::private::{is_route_pattern, masked_name, strictly_masked_name};
+use causet_traces::private::{is_route_pattern, masked_name, strictly_masked_name, without_secrets};
 use causet_traces::semconv;
 use causet_traces::store::repair::Renaming;
 use causet_traces::transactions::AttributeNames;
@@ -110,10 +111,8 @@ impl<'a> Names<'a> {
         let Some(route) = self.earlier_route(visit) else { return name };
 
         let method = visit.name_text().split(' ').next().unwrap_or_default();
-        Name {
-            text: one_line(&format!("{} {method} {}", visit.service_text(), without_id_words(&route))).into(),
-            ..name
-        }
+        let text = one_line(&format!("{} {method} {}", visit.service_text(), without_id_words(&route)));
+        Name { text: as_in_file(text, self.vocabulary).into(), ..name }
     }
 
     /// The names in the file that have paths of a handler's route, which it lacks.
@@ -189,7 +188,12 @@ impl<'a> Names<'a> {
 
             let party = self.store.text(party);
             let party = if role == Role::Handler { party.to_owned() } else { host_name(party) };
-            let text = |operation: &str| without_separators(&format!("{} {}", masked_name(&party), masked(operation)));
+            let text = |operation: &str| {
+                as_in_file(
+                    without_separators(&format!("{} {}", masked_name(&party), masked(operation))),
+                    self.vocabulary,
+                )
+            };
 
             let recorded = text(operation);
             let text = match self.vocabulary.filter(|_| matches!(role, Role::Handler | Role::Request)) {
@@ -204,6 +208,24 @@ impl<'a> Names<'a> {
         });
         name.clone()
     }
+}
+
+/// Only a snapshot masks secrets. In a comparison of two runs, they are a part of fingerprints, and the report redacts them.
+fn as_in_file(name: String, vocabulary: Option<Vocabulary<'_>>) -> String {
+    if vocabulary.is_some() { without_secrets(&name) } else { name }
+}
+
+/// The name of a test in a snapshot. The cases of one test may differ only in what is masked, so these get a suffix.
+pub(super) fn test_without_secrets(name: &str) -> String {
+    let is_suffix = |word: &str| {
+        word.strip_suffix(')').is_some_and(|digits| digits.len() == 6 && u32::from_str_radix(digits, 16).is_ok())
+    };
+    if let Some((name, suffix)) = name.rsplit_once(" (").filter(|(_, suffix)| is_suffix(suffix)) {
+        return format!("{} ({suffix}", without_secrets(name));
+    }
+
+    let masked = without_secrets(name);
+    if masked == name { masked } else { format!("{masked} ({:.6})", fingerprint(&[name])) }
 }
 
 /// The label that a span would have if it were named after its route.

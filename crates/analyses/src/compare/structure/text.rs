@@ -4,8 +4,8 @@ use super::SnapshotError;
 use super::by_test::TestRuns;
 use super::conflicts::Conflicts;
 use super::snapshot::{Fact, Presence, StructureSnapshot};
-use causet_traces::private::masked_name;
-use std::collections::BTreeSet;
+use causet_traces::private::{masked_name, without_secrets};
+use std::collections::{BTreeMap, BTreeSet};
 use std::fmt;
 
 const COMMENT: &str =
@@ -80,20 +80,61 @@ impl StructureFile {
 
         let mut snapshot = StructureSnapshot::default();
         let mut facts: Option<&mut BTreeSet<Fact>> = None;
+        let mut masked_calls = BTreeMap::new();
         for (text, line) in lines {
             if let Some(name) = text.strip_prefix("handler ") {
                 // With the next line joined to its name, the handler would merely seem unvisited.
                 if name.match_indices(' ').any(|(at, _)| matches!(fact(&name[at + 1..]), Ok(Fact::Calls { .. }))) {
                     return Err(SnapshotError { line, expected: "a line break after `handler SERVICE ROUTE`" });
                 }
-                facts = Some(snapshot.handlers.entry(name.to_owned()).or_default());
+                facts = Some(snapshot.handlers.entry(without_secrets(name)).or_default());
+                masked_calls.clear();
                 continue;
             }
             let facts = facts.as_mut().ok_or(SnapshotError { line, expected: "`handler SERVICE ROUTE`" })?;
-            facts.insert(fact(&text).map_err(|expected| SnapshotError { line, expected })?);
+            add_masked(fact(&text).map_err(|expected| SnapshotError { line, expected })?, facts, &mut masked_calls);
         }
         Ok(Self::ByHandler(snapshot))
     }
+}
+
+/// Adds a fact without the secrets that earlier releases wrote. Calls that differ only in a secret become one, whose fact is in
+/// `masked_calls`.
+fn add_masked(fact: Fact, facts: &mut BTreeSet<Fact>, masked_calls: &mut BTreeMap<String, Fact>) {
+    let masked = match fact {
+        Fact::Calls { call: recorded, mut presence, mut min, mut max } => {
+            let call = without_secrets(&recorded);
+            if call == recorded {
+                facts.insert(Fact::Calls { call, presence, min, max });
+                return;
+            }
+
+            if let Some(other @ Fact::Calls { presence: other_presence, min: other_min, max: other_max, .. }) =
+                masked_calls.get(&call)
+            {
+                let are_always = presence == Presence::Always && *other_presence == Presence::Always;
+                min = if are_always { min.saturating_add(*other_min) } else { min.min(*other_min) };
+                max = max.saturating_add(*other_max);
+                presence = if are_always { presence } else { Presence::Optional };
+                facts.remove(other);
+            }
+            let merged = Fact::Calls { call: call.clone(), presence, min, max };
+            masked_calls.insert(call, merged.clone());
+            merged
+        }
+        Fact::Order { first, second } | Fact::Parallel { one: first, other: second }
+            if first != second && without_secrets(&first) == without_secrets(&second) =>
+        {
+            return;
+        }
+        Fact::Order { first, second } => {
+            Fact::Order { first: without_secrets(&first), second: without_secrets(&second) }
+        }
+        Fact::Parallel { one, other } => Fact::Parallel { one: without_secrets(&one), other: without_secrets(&other) },
+        Fact::IgnoresErrors { call } => Fact::IgnoresErrors { call: without_secrets(&call) },
+        Fact::MostlyFails => Fact::MostlyFails,
+    };
+    facts.insert(masked);
 }
 
 fn fact(line: &str) -> Result<Fact, &'static str> {

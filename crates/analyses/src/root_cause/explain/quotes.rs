@@ -6,7 +6,7 @@ use crate::root_cause::calls::Calls;
 use crate::root_cause::cause::Remark;
 use crate::statistics::collected;
 use crate::store::{Any, Event, SpanKind, SpanStore, StoredSpan};
-use causet_traces::private::{LabelledValue, labelled_values};
+use causet_traces::private::omitting;
 use std::collections::BTreeMap;
 
 /// Maximum length of a quoted text, in characters.
@@ -51,14 +51,7 @@ fn shortened(line: String) -> String {
         return line;
     }
 
-    // Redaction comes later, and would not recognize a credential that has lost its label.
-    let mut omitted = letters[MAX_QUOTED / 2]..letters[letters.len() - MAX_QUOTED / 2];
-    for LabelledValue { start, value } in labelled_values(&line) {
-        if start < omitted.end && omitted.start < value.end {
-            omitted = omitted.start.min(start)..omitted.end.max(value.end);
-        }
-    }
-    format!("{}…{}", &line[..omitted.start], &line[omitted.end..])
+    omitting(&line, letters[MAX_QUOTED / 2]..letters[letters.len() - MAX_QUOTED / 2], "…")
 }
 
 /// Texts that differ only in numbers say the same.

@@ -102,6 +102,8 @@ pub(super) struct Agreed {
     /// The traces whose hash is at most this are the sample.
     pub sample_hash: u64,
     pub partitions: usize,
+    /// Whether the tasks run in the process of the driver.
+    pub is_local: bool,
 }
 
 /// What became of the spans of some partitions before they were analyzed.
@@ -176,6 +178,7 @@ impl Agreed {
             ties,
             sample_hash: u64::try_from((u128::from(division.sample_spans) << 64) / spans).unwrap_or(u64::MAX),
             partitions,
+            is_local: division.is_local,
         })
     }
 

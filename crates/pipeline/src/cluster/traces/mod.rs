@@ -196,6 +196,7 @@ fn count(
     let mut settings = <[Setting; 2]>::default();
     each_reply(engine, (&round, agreed.partitions), |partition, counted: Counted| {
         sent_on = std::array::from_fn(|to| sent_on[to] + counted.sent[to]);
+        context.privacy().add_learned(counted.private);
         folded.suspect.merge(counted.suspect);
         folded.normal.merge(counted.reference);
         settings.iter_mut().zip(counted.settings.open::<[Setting; 2]>()?).for_each(|(all, part)| all.merge(part));

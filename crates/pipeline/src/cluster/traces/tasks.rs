@@ -14,6 +14,7 @@ use causet_report::outcome::{Analysis, Report};
 use causet_report::statistics::mixed;
 use causet_traces::calls::Family;
 use causet_traces::causal::CausalOutline;
+use causet_traces::private::Learned;
 use causet_traces::store::SpanStore;
 use serde::{Deserialize, Serialize};
 
@@ -32,6 +33,8 @@ pub(super) struct Counted {
     pub reference: Surveyed,
     /// Of the traces to explain and of the reference, without the related ones.
     pub settings: Packed,
+    /// The private texts that the report may quote.
+    pub private: Learned,
 }
 
 /// The traces to explain, or the reference, in some partitions.
@@ -131,10 +134,10 @@ pub(super) fn count(agreed: &Agreed, options: &AnalyzeOptions, task: &Task<'_>) 
     sent.send(RELATED, &read, |trace| related.contains(&trace));
     let (suspect, setting) = Surveyed::of(without(&related, read.store), agreed, options, task)?;
     task.unless_stopped()?;
-    task.reply(
-        sent.blocks,
-        &Counted { received, sent: sent.spans, suspect, reference, settings: Packed::new(&[setting, usual]) },
-    )
+
+    let private = if agreed.is_local { Learned::default() } else { task.context.privacy().take_learned() };
+    let settings = Packed::new(&[setting, usual]);
+    task.reply(sent.blocks, &Counted { received, sent: sent.spans, suspect, reference, settings, private })
 }
 
 /// Counts the related traces together, or analyzes the sample as one machine would. The root causes are those of `counts`, if any.

@@ -10,6 +10,7 @@ use crate::compare::structure::names::one_line;
 use causet_checkers::order::Sort;
 use causet_report::outcome::fingerprint;
 use causet_traces::ids::without_id_words;
+use causet_traces::private::without_secrets;
 use causet_traces::statements::{
     RequiredConditions, SqlIsolation, SqlVerb, StatementStep, Statements, TableUse, Template, summary,
 };
@@ -289,5 +290,5 @@ fn extent(update: &Statement, work: &DatabaseWork<'_>) -> Extent {
 
 /// A name without the separators of the file.
 pub(super) fn word(name: &str) -> String {
-    one_line(&name.replace([';', ','], " "))
+    without_secrets(&one_line(&name.replace([';', ','], " ")))
 }

@@ -7,12 +7,12 @@ use crate::calls::{Databases, Failures, Family};
 use crate::causal::span_ref;
 use crate::compare::structure::aliases::FileNames;
 use crate::compare::structure::earlier::{IN_TEST_TRANSACTION, newly_visible};
-use crate::compare::structure::names::{Names, Spelling, incomplete_traces, is_served, one_line};
+use crate::compare::structure::names::{Names, Spelling, incomplete_traces, is_served, one_line, test_without_secrets};
 use crate::outcome::fingerprint;
 use crate::store::{SpanKind, SpanStore, StoredSpan};
 use causet_checkers::order::Sort;
 use causet_traces::ids::without_id_words;
-use causet_traces::private::strictly_masked_name;
+use causet_traces::private::{strictly_masked_name, without_secrets};
 use causet_traces::transactions::{AttributeNames, CodePlaces, RequestSpans, TransactionReader, requests_of};
 use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
@@ -46,7 +46,9 @@ impl<'a> TestNames<'a> {
 
         // The cases of one test may differ only in what is masked.
         let is_masked = strictly_masked_name(&name) != name;
-        Some(if is_masked { format!("{} ({:.6})", one_line(&name), fingerprint(&[&name])) } else { one_line(&name) })
+        let line =
+            if is_masked { format!("{} ({:.6})", one_line(&name), fingerprint(&[&name])) } else { one_line(&name) };
+        Some(test_without_secrets(&line))
     }
 }
 
@@ -99,7 +101,7 @@ impl TestRuns {
             }
 
             let mut visit = recorder.visit(head, &request, Version::Three);
-            let handler = recorder.names.of_handler(head).text;
+            let handler = recorder.handler(head, Version::Three);
             let mut handler = recorder.file.spelling(&handler, &handler).to_owned();
             let Some(test) = test else {
                 runs.unnamed += 1;
@@ -109,7 +111,7 @@ impl TestRuns {
             };
 
             if self.tests.get(&test).is_some_and(is_of_version_2) {
-                let earlier_handler = recorder.earlier_names.of_handler(head).text.to_string();
+                let earlier_handler = recorder.handler(head, Version::Two);
                 if is_newly_visible[head.index()] || earlier_handler != handler {
                     runs.newly_visible.insert(handler);
                 }
@@ -175,6 +177,11 @@ impl<'a> Recorder<'a> {
             failures: Failures::new(store),
             databases: Databases::new(store),
         }
+    }
+
+    fn handler(&mut self, head: StoredSpan<'_>, version: Version) -> String {
+        let names = if version == Version::Two { &mut self.earlier_names } else { &mut self.names };
+        without_secrets(&names.of_handler(head).text)
     }
 
     fn visit(&mut self, head: StoredSpan<'_>, request: &RequestSpans<'_>, version: Version) -> Visit {

@@ -20,7 +20,9 @@ use super::rules::list;
 use super::{TestRuns, Visit};
 use crate::compare::structure::SnapshotError;
 use crate::compare::structure::conflicts::Conflicts;
+use crate::compare::structure::names::test_without_secrets;
 use causet_checkers::order::Sort;
+use causet_traces::private::without_secrets;
 use std::collections::{BTreeMap, BTreeSet};
 use std::fmt;
 use std::sync::Arc;
@@ -158,7 +160,7 @@ impl Entry {
                 let expected = "`test 1,2 NAME`";
                 let (numbers, test) = rest.split_once(' ').ok_or(expected)?;
                 let numbers: Result<Vec<u64>, _> = numbers.split(',').map(str::parse).collect();
-                self.tests.entry(test.to_owned()).or_default().extend(numbers.map_err(|_| expected)?);
+                self.tests.entry(test_without_secrets(test)).or_default().extend(numbers.map_err(|_| expected)?);
             }
             _ => {
                 let times = keyword.strip_suffix('x').and_then(|times| times.parse::<u32>().ok());
@@ -174,7 +176,7 @@ impl Entry {
         match self.transactions.last_mut() {
             _ if text == TRANSACTION => self.transactions.push((Steps::new(), times)),
             Some((_, runs)) if u32::try_from(times * *runs).is_err() => return Err("a smaller count"),
-            Some((steps, _)) => _ = steps.insert(step(text)?, times),
+            Some((steps, _)) => *steps.entry(step(text)?).or_default() += times,
             None => self.alone.push((step(text)?, times)),
         }
         Ok(())
@@ -192,7 +194,13 @@ impl Entry {
         if self.stated_lines.is_empty() {
             return Behavior::of_version_2(status, self.alone.clone(), self.transaction_names.clone());
         }
-        Behavior::new(status, self.alone.iter().cloned().collect(), self.transactions.iter().cloned().collect())
+
+        // Calls that differ only in a secret are one call.
+        let mut alone = Steps::new();
+        for (step, times) in &self.alone {
+            *alone.entry(step.clone()).or_default() += times;
+        }
+        Behavior::new(status, alone, self.transactions.iter().cloned().collect())
     }
 }
 
@@ -208,7 +216,9 @@ impl TestRuns {
         let mut entries: Vec<Entry> = Vec::new();
         for (text, line) in lines.filter(|(text, _)| !Self::VERSIONS.contains(&&**text)) {
             match (text.split_once(' ').unwrap_or_default(), entries.last_mut()) {
-                (("handler", name), _) => entries.push(Entry { line, handler: name.to_owned(), ..Entry::default() }),
+                (("handler", name), _) => {
+                    entries.push(Entry { line, handler: without_secrets(name), ..Entry::default() })
+                }
                 ((keyword, rest), Some(entry)) => {
                     entry.add(keyword, rest).map_err(|expected| SnapshotError { line, expected })?;
                 }
@@ -254,7 +264,7 @@ impl TestRuns {
 
 fn step(text: &str) -> Result<Step, &'static str> {
     let mut parts = text.split(';').map(str::trim);
-    let mut statement = Statement { name: parts.next().unwrap_or_default().to_owned(), ..Statement::default() };
+    let mut statement = Statement { name: without_secrets(parts.next().unwrap_or_default()), ..Statement::default() };
     if ["", TRANSACTION].contains(&&*statement.name) {
         return Err("the name of a call");
     }
@@ -304,5 +314,5 @@ fn step(text: &str) -> Result<Step, &'static str> {
 }
 
 fn names(text: &str) -> BTreeSet<String> {
-    text.split(',').map(|name| name.trim().to_owned()).collect()
+    text.split(',').map(|name| without_secrets(name.trim())).collect()
 }
