@@ -25,7 +25,7 @@ pub(super) struct Global {
     /// Print more
     #[arg(short, long, global = true, action = clap::ArgAction::Count)]
     pub verbose: u8,
-    /// Don't redact sensitive values in reports: SQL parameters and literals, bodies, URL queries, headers
+    /// Don't redact sensitive values in reports: credentials, SQL parameters and literals, bodies, URL queries, headers
     #[arg(long, global = true)]
     pub show_values: bool,
     /// Number of threads, at most 1024 [default: all cores]

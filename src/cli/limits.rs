@@ -7,13 +7,13 @@
 use super::address_space;
 use super::args::{Global, Reporting};
 use super::exit::{BUG, INCONCLUSIVE, INTERRUPTED as INTERRUPT};
+use super::notes::privacy;
 use super::output::{Destinations, Known, complain};
 use super::progress::Display;
 use causet_checkers::verdict::CauseKind;
 use causet_pipeline::{self as pipeline, Context, Limits};
 use causet_platform::job::EndSignal;
 use causet_report::outcome::Report;
-use causet_traces::private::Privacy;
 use std::sync::atomic::{AtomicBool, Ordering};
 use std::sync::{Arc, Mutex, OnceLock};
 use std::time::Duration;
@@ -49,7 +49,7 @@ pub(super) fn serve<T>(global: &Global, work: impl FnOnce(&Context) -> T) -> T {
     let display = Display::start(global.quiet);
     let context =
         Context::limited(Limits { timeout: global.timeout, ..Limits::default() }).with_progress(display.clone());
-    let context = context.with_privacy(Arc::new(Privacy::new(global.show_values)));
+    let context = context.with_privacy(privacy());
     WORKING.store(true, Ordering::Release);
     let stop = context.stop().clone();
     std::thread::spawn(move || {
@@ -153,8 +153,7 @@ pub(super) fn report<R: Into<Report>>(
         let expects_traces = matches!(command, "analyze" | "diff" | "order" | "query" | "races");
         let context = &context.clone().with_reading(|reading| reading.expects_traces = expects_traces);
         let context = if destinations.has_page() { context.with_exhibits() } else { context.clone() };
-        let context =
-            context.with_privacy(Arc::clone(&destinations.privacy)).with_tables(destinations.show_tables(command));
+        let context = context.with_tables(destinations.show_tables(command));
         let report: Report = work(&context, &known)?.into();
         let (exhibits, glance) = context.take_exhibits();
         Ok(Report { exhibits, glance, ..report })
@@ -181,7 +180,7 @@ pub(super) fn within<T>(
     let limits = Limits { timeout: global.timeout, memory: global.max_memory, machine: pipeline::available_memory() };
     log::debug!("{} threads, {limits:?}", rayon::current_num_threads());
     let context = Context::limited(limits).with_progress(display.clone());
-    let context = context.with_privacy(Arc::new(Privacy::new(global.show_values)));
+    let context = context.with_privacy(privacy());
     let context = context.with_reading(|reading| global.set_input_limits(&mut reading.limits));
     WORKING.store(true, Ordering::Release);
     let (watched, shown) = (context.clone(), Arc::clone(&display));

@@ -26,6 +26,7 @@ mod model;
 mod notes;
 mod output;
 mod passwords;
+mod paths;
 mod progress;
 #[cfg(any(feature = "collect", all(feature = "provoke", target_os = "linux")))]
 mod recorders;
@@ -40,9 +41,10 @@ mod topics;
 #[doc(hidden)]
 pub use address_space::Allocator;
 
-use clap::FromArgMatches;
+use clap::{ArgMatches, FromArgMatches};
 use commands::{Cli, Command};
-use std::panic::UnwindSafe;
+use std::ffi::OsString;
+use std::panic::{AssertUnwindSafe, UnwindSafe};
 use std::process::ExitCode;
 
 /// Runs the program with the arguments of the process.
@@ -52,9 +54,8 @@ pub fn main() -> ExitCode {
     if let Some(ended) = causet_harness::namespaced::act_as_init(&words) {
         return ExitCode::from(ended.inspect_err(|error| output::complain(error)).unwrap_or(exit::USAGE));
     }
-    let whole = || help::command().try_get_matches_from(&words).and_then(|matches| Cli::from_arg_matches(&matches));
-    let cli = match shortcut::parse(&words).map_or_else(whole, Ok) {
-        Ok(cli) => cli,
+    let (cli, matches) = match parse(&words) {
+        Ok(parsed) => parsed,
         Err(error) if error.use_stderr() && passwords::are_given() => {
             error.to_string().trim_end().lines().for_each(notes::note);
             return ExitCode::from(exit::USAGE);
@@ -66,6 +67,7 @@ pub fn main() -> ExitCode {
         commands::run::before_threads(args);
     }
     output::choose_color(cli.global.color);
+    notes::choose_privacy(cli.global.show_values);
     logging::start();
     address_space::limit_arenas();
     install_panic_hook();
@@ -80,7 +82,15 @@ pub fn main() -> ExitCode {
         notes::note(&format!("causet: can't start threads: {error}"));
         return ExitCode::from(exit::USAGE);
     }
-    ExitCode::from(limits::code(unless_bug(|| run(&cli))))
+    ExitCode::from(limits::code(unless_bug(AssertUnwindSafe(|| run(&cli, &matches)))))
+}
+
+fn parse(words: &[OsString]) -> Result<(Cli, ArgMatches), clap::Error> {
+    if let Some(parsed) = shortcut::parse(words) {
+        return Ok(parsed);
+    }
+    let matches = help::command().try_get_matches_from(words)?;
+    Ok((Cli::from_arg_matches(&matches)?, matches))
 }
 
 /// Returns the exit code of a verb; a panic is a bug in causet and has its own exit code.
@@ -89,7 +99,12 @@ fn unless_bug(verb: impl FnOnce() -> u8 + UnwindSafe) -> u8 {
 }
 
 /// Runs a verb. If it fails before it can write a report, its message goes to standard error.
-fn run(cli: &Cli) -> u8 {
+fn run(cli: &Cli, matches: &ArgMatches) -> u8 {
+    if let Err(message) = paths::check_outputs(matches) {
+        output::complain(&message);
+        return exit::USAGE;
+    }
+
     let global = &cli.global;
     let code = match &cli.command {
         Command::Demo => Ok(commands::demo::run(global)),

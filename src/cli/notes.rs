@@ -1,7 +1,26 @@
 //! Notes on standard error.
 
 use causet_render::{self as report, Syntax};
+use causet_traces::private::Privacy;
 use std::io::Write;
+use std::sync::{Arc, OnceLock};
+
+/// The report of a run and its messages share their stand-ins.
+static PRIVACY: OnceLock<Arc<Privacy>> = OnceLock::new();
+
+pub(super) fn choose_privacy(shows_values: bool) {
+    PRIVACY.get_or_init(|| Arc::new(Privacy::new(shows_values)));
+}
+
+/// What this run redacts.
+pub(super) fn privacy() -> Arc<Privacy> {
+    PRIVACY.get().cloned().unwrap_or_default()
+}
+
+/// A message without the passwords that the user gave, and without the secrets that it quotes from an input.
+pub(super) fn redacted(message: &str) -> String {
+    privacy().message(&super::passwords::hidden(message.to_owned()))
+}
 
 /// A text as it is printed: without colors if they are not wanted, and without passwords and workflow commands.
 pub(super) fn printed(text: &str, syntax: Syntax, color: anstream::ColorChoice) -> String {
@@ -16,7 +35,7 @@ pub(super) fn printed(text: &str, syntax: Syntax, color: anstream::ColorChoice) 
 /// Writes a line to standard error, without characters that control a terminal or begin another line.
 pub(super) fn note(text: &str) {
     // A password may have such a character.
-    let mut line = super::passwords::hidden(text.to_owned());
+    let mut line = redacted(text);
     report::tame(&mut line);
     note_formatted(&line);
 }

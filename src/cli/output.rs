@@ -2,15 +2,13 @@
 //! what a CI system would execute.
 
 use super::args::{Color, Global, Reporting};
-use super::notes::{note, note_formatted, printed};
+use super::notes::{note, note_formatted, printed, privacy, redacted};
 use super::progress::Display;
-use super::{browser, exit};
-use causet_formats::input;
-use causet_pipeline::{Done, OutputFile, Progress};
+use super::{browser, exit, paths};
+use causet_pipeline::{Done, OutputFile, OutputKind, Progress, places_read};
 use causet_render::{self as report, Look, Renderer, Syntax};
 use causet_report::outcome::{Answer, InputError, MatchingTrace, RemarkKind, Report, Unknown};
 use causet_report::registry::no_such;
-use causet_traces::private::Privacy;
 use std::collections::{BTreeMap, BTreeSet};
 use std::io::{self, Write};
 use std::path::{Path, PathBuf};
@@ -56,7 +54,7 @@ pub(super) fn complain(text: &str) {
     let red = anstyle::AnsiColor::Red.on_default().bold();
     let mut line = String::new();
     // Indented lines, such as those of a traceback, stay lines.
-    let mut lines: Vec<String> = text.split("\n    ").map(str::to_owned).collect();
+    let mut lines: Vec<String> = redacted(text).split("\n    ").map(str::to_owned).collect();
     for line in &mut lines {
         report::tame(line);
     }
@@ -107,17 +105,34 @@ fn complain_of(errors: &[InputError]) {
     }
 }
 
+/// The parts of `FORMAT[=PATH]`. Without a path, it means standard output.
+pub(super) fn format_and_path(text: &str) -> (&str, Option<PathBuf>) {
+    let (id, path) = text.split_once('=').unwrap_or((text, "-"));
+    (id, (path != "-").then(|| PathBuf::from(path)))
+}
+
+/// Writes a report to its file. Only now is it known what the configuration and the directories have contributed as inputs.
+fn write_report(path: &Path, text: &str, report: &Report) -> Result<(), String> {
+    paths::check(OutputKind::Report, path, || places_read(report))?;
+
+    let written = if privacy().shows_values() {
+        OutputFile::write_unredacted(path, text.as_bytes(), report)
+    } else {
+        OutputFile::write(path, text.as_bytes())
+    };
+    written.map_err(|error| format!("{}: {error}", path.display()))
+}
+
 /// What `FORMAT[=PATH]` names: a format, and a file, or standard output (`None`), to which only one of them can go. `find`
-/// gets the id of the format and the path.
+/// gets the id of the format.
 pub(super) fn outputs<T>(
     texts: &[String],
     (what, example): (&str, &str),
-    find: impl Fn(&str, Option<&Path>) -> Result<T, String>,
+    find: impl Fn(&str) -> Result<T, String>,
 ) -> Result<Vec<(T, Option<PathBuf>)>, String> {
     let output = |text: &String| {
-        let (id, path) = text.split_once('=').unwrap_or((text, "-"));
-        let path = (path != "-").then(|| PathBuf::from(path));
-        Ok((find(id, path.as_deref())?, path))
+        let (id, path) = format_and_path(text);
+        Ok((find(id)?, path))
     };
     let found: Vec<_> = texts.iter().map(output).collect::<Result<_, String>>()?;
     if found.iter().filter(|(_, path)| path.is_none()).count() > 1 {
@@ -147,21 +162,14 @@ pub(super) struct Destinations {
     reports: Vec<(&'static Renderer, Option<PathBuf>)>,
     look: Look,
     asked: Reporting,
-    pub privacy: Arc<Privacy>,
 }
 
 impl Destinations {
     pub(super) fn new(command: &str, reporting: &Reporting, global: &Global) -> Result<Self, String> {
-        let find = |id: &str, path: Option<&Path>| {
+        let find = |id: &str| {
             let known = || report::ALL.iter().map(|renderer| renderer.entry.id);
             let renderer = report::by_id(id).ok_or_else(|| no_such("report", id, known()))?;
-            check_fit(command, id)?;
-            match path.and_then(|path| Some((path.display(), input::recorded(path)?))) {
-                Some((path, format)) => {
-                    Err(format!("{path}: a report would overwrite data ({format}); choose another file"))
-                }
-                None => Ok(renderer),
-            }
+            check_fit(command, id).map(|()| renderer)
         };
         let mut reports = outputs(&reporting.reports(), ("report", "--report json=FILE"), find)?;
         if reports.is_empty() {
@@ -169,7 +177,7 @@ impl Destinations {
         }
         if reporting.open && page_file(&reports).is_none() {
             check_fit(command, "html").map_err(|message| format!("--open: {message}"))?;
-            reports.push((find("html", Some(Path::new(browser::PAGE)))?, Some(browser::PAGE.into())));
+            reports.push((find("html")?, Some(browser::PAGE.into())));
         }
         let verbosity = if global.quiet { -1 } else { i8::try_from(global.verbose).unwrap_or(i8::MAX) };
         let rows = |unless_asked: usize| Some(reporting.limit.unwrap_or(unless_asked)).filter(|rows| *rows > 0);
@@ -186,7 +194,6 @@ impl Destinations {
                 rules: crate::cli::registries::rules,
             },
             asked: reporting.clone(),
-            privacy: Arc::new(Privacy::new(global.show_values)),
         })
     }
 
@@ -212,9 +219,7 @@ impl Destinations {
         {
             super::rows::drop_unprinted(&mut report, rows);
         }
-        if report.inputs.iter().any(|input| input.spans > 0) {
-            self.privacy.conceal(&mut report);
-        }
+        privacy().conceal(&mut report);
         let report = &report;
 
         let mut code = exit::code(report, &self.asked);
@@ -240,8 +245,7 @@ impl Destinations {
             let mut failures: Vec<String> = summary.err().into_iter().collect();
             if let Some(path) = path {
                 let plain = printed(&text, renderer.syntax, anstream::ColorChoice::Never);
-                let written = OutputFile::write(path, plain.as_bytes());
-                failures.extend(written.err().map(|error| format!("{}: {error}", path.display())));
+                failures.extend(write_report(path, &plain, report).err());
             }
             display.finish();
             failures.iter().for_each(|failure| complain(failure));
@@ -352,7 +356,7 @@ mod tests {
         assert_eq!(known.clone().take().errors, [part("a").errors, part("b").errors].concat());
         known.keep(part("a"));
         let (look, asked) = (Look { width: 80, ..Look::default() }, Reporting::default());
-        let destinations = Destinations { reports: Vec::new(), look, asked, privacy: Arc::default() };
+        let destinations = Destinations { reports: Vec::new(), look, asked };
         assert_eq!(destinations.emergency(&known)("timeout", "the limit of 1s was hit"), exit::USAGE);
     }
 }

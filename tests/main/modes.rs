@@ -3,6 +3,7 @@
 use crate::kit::secrets::traces;
 use crate::kit::{Desk, binary, isolated};
 use causet_formats::durable::lock_folder;
+use causet_formats::owner_only::append_like;
 use std::fs::{self, Permissions};
 use std::os::unix::fs::PermissionsExt;
 
@@ -50,4 +51,41 @@ fn a_new_store_is_private_and_an_existing_one_keeps_its_mode() {
     set_mode(&desk, "below/store", 0o750);
     lock_folder(&desk.join("below/store"), "lock").unwrap().unwrap();
     assert_eq!(mode(&desk, "below/store"), 0o750);
+}
+
+#[test]
+fn a_witness_and_an_unredacted_report_are_no_more_readable_than_their_history() {
+    let desk = Desk::new();
+    let history = r#"{"process":"a","f":"put","key":"x","input":1,"call":1,"return":2}
+        {"process":"b","f":"get","key":"x","output":1,"call":3,"return":4}"#;
+    desk.write("history", history);
+
+    for (of_history, expected) in [(0o644, 0o644), (0o600, 0o600)] {
+        set_mode(&desk, "history", of_history);
+        for options in ["--witness witness --report json=redacted", "--show-values --report json=unredacted"] {
+            let script = format!("umask 022; exec \"$0\" check history {options}");
+            isolated("sh").current_dir(&desk).args(["-c", &script]).arg(binary()).output().unwrap();
+        }
+        assert_eq!(["witness", "unredacted", "redacted"].map(|name| mode(&desk, name)), [expected, expected, 0o644]);
+    }
+}
+
+/// `serve --traces` opens its file with this function.
+#[test]
+fn appended_spans_are_as_private_as_the_data_directory() {
+    let desk = Desk::new();
+    desk.write("data/log", "");
+    desk.write("old", "kept");
+    set_mode(&desk, "old", 0o644);
+
+    set_mode(&desk, "data", 0o755);
+    append_like(&desk.join("old"), &desk.join("data")).unwrap();
+    assert_eq!(mode(&desk, "old"), 0o644);
+
+    set_mode(&desk, "data", 0o700);
+    for name in ["old", "new"] {
+        append_like(&desk.join(name), &desk.join("data")).unwrap();
+        assert_eq!(mode(&desk, name), 0o600, "{name}");
+    }
+    assert_eq!(desk.read("old"), "kept");
 }

@@ -53,6 +53,7 @@ pub use inputs::pushdown::{Scale, fits, read_if_fitting, read_selected};
 pub use inputs::read::{Data, Inputs, read, read_bytes, readable_format};
 
 pub use output::converted_file::ConvertedFile;
+pub use output::guard::{OutputKind, WouldReplace, places_read};
 pub use output::output_file::{OutputFile, discard_unfinished};
 
 pub use systems::demo::{DemoError, RaftStory, raft_story};

@@ -13,7 +13,7 @@ use causet_pipeline::{
 use causet_report::outcome::{Answer, InputError, Report};
 use causet_report::units::ClockDifference;
 use clap::ValueEnum;
-use std::path::{Path, PathBuf};
+use std::path::PathBuf;
 use std::sync::Arc;
 
 #[derive(Clone, Debug, clap::Args)]
@@ -141,11 +141,6 @@ impl Arguments {
             return Err("--witness is only for the property `linearizable`, with the recorded times".to_owned());
         }
 
-        let existing = path.canonicalize().ok();
-        if existing.is_some() && self.inputs.inputs.iter().any(|input| Path::new(input).canonicalize().ok() == existing)
-        {
-            return Err(format!("--witness would overwrite the input {}; choose another file", path.display()));
-        }
         Ok(Some(Arc::new(WitnessFile::new(path.clone()))))
     }
 

@@ -6,7 +6,7 @@ use crate::cli::ids::Ids;
 use crate::cli::notes::note;
 use crate::cli::output::{complain, outputs};
 use crate::cli::{exit, limits};
-use causet_formats::input::{self, InputPlace};
+use causet_formats::input;
 use causet_formats::{Format, Writes};
 use causet_gate::config::KeyOption;
 use causet_pipeline::{self as pipeline, Context, ConvertedFile, Data, Filter, Inputs};
@@ -49,7 +49,7 @@ pub(in crate::cli) struct Arguments {
 type Target = (&'static Format, Option<PathBuf>);
 
 pub(in crate::cli) fn run(args: &Arguments, global: &Global) -> Result<u8, String> {
-    let targets = outputs(&args.to, ("format", "--to parquet=FILE"), |id, _| {
+    let targets = outputs(&args.to, ("format", "--to parquet=FILE"), |id| {
         pipeline::writable_format(id).map_err(|message| format!("--to FORMAT[=PATH]: {message}"))
     })?;
     let inputs = args.inputs.inputs(pipeline::key_mode(args.key))?;
@@ -61,17 +61,6 @@ pub(in crate::cli) fn run(args: &Arguments, global: &Global) -> Result<u8, Strin
     })
 }
 
-fn overwritten<'a>(places: &'a [InputPlace], targets: &[Target]) -> Option<&'a PathBuf> {
-    let known: Vec<PathBuf> = targets.iter().filter_map(|(_, path)| path.as_ref()?.canonicalize().ok()).collect();
-    if known.is_empty() {
-        return None;
-    }
-    places.iter().find_map(|place| match place {
-        InputPlace::File { path, .. } => path.canonicalize().is_ok_and(|path| known.contains(&path)).then_some(path),
-        _ => None,
-    })
-}
-
 fn convert(
     args: &Arguments,
     (inputs, filter): (&Inputs, &Filter),
@@ -79,9 +68,6 @@ fn convert(
     context: &Context,
 ) -> Result<u8, String> {
     let (places, _) = &input::expand(&inputs.paths, &inputs.ignore, &|| context.stopped().is_none());
-    if let Some(path) = overwritten(places, targets) {
-        return Err(format!("{} is an input; write to another file", path.display()));
-    }
     let converted =
         pipeline::read_or_convert(inputs, filter, targets, &mut Harmless::new(io::stdout(), false), context)?;
     let lost_logs = (converted.written_spans > 0).then_some(converted.lost_logs);

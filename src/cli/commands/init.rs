@@ -1,5 +1,6 @@
 //! `causet init`: a commented causet.toml.
 
+use crate::cli::notes::redacted;
 use crate::cli::output::print;
 use causet_formats::input::IgnoreRules;
 use causet_formats::{has_standard_traces, proposed_mapping};
@@ -59,7 +60,7 @@ pub(in crate::cli) fn run(args: &Arguments) -> Result<u8, String> {
     }
 
     let propose = |path: &String| proposed_mapping(Path::new(path)).map_err(|message| format!("{path}: {message}"));
-    let mapping = args.from.as_ref().map(propose).transpose()?;
+    let mapping = args.from.as_ref().map(propose).transpose()?.as_deref().map(without_secrets);
     let has_spans = mapping.as_ref().is_some_and(|section| section.lines().any(|line| line == "[spans]"));
     let mapping = mapping.map(|section| format!("\n{}\n{section}", if has_spans { REVIEW_SPANS } else { REVIEW }));
     if let Some(section) = mapping.as_ref().filter(|_| Path::new(FILE_NAME).exists()) {
@@ -68,6 +69,17 @@ pub(in crate::cli) fn run(args: &Arguments) -> Result<u8, String> {
         )));
     }
     write(&text(args, has_spans), &mapping.unwrap_or_default())
+}
+
+/// A proposal quotes values of the input, and is committed. The names of its settings are no labels.
+fn without_secrets(section: &str) -> String {
+    let mut shown = String::new();
+    for line in section.split_inclusive('\n') {
+        let setting = line.find(" = ").filter(|_| !line.starts_with('#')).unwrap_or(0);
+        shown += &line[..setting];
+        shown += &redacted(&line[setting..]);
+    }
+    shown
 }
 
 /// Writes the configuration, and prints its end.

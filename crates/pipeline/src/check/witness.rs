@@ -69,24 +69,33 @@ impl WitnessFile {
 
     /// Writes the file if the report's one history holds. Without a linearization, its verdict becomes unknown.
     pub fn finish(&self, report: &mut Report) {
-        let message = match (&mut report.results[..], &*self.lines()) {
-            (several @ [_, _, ..], _) => {
-                format!("--witness takes one history, not {}; --merge checks several as one", several.len())
+        let lines = self.lines();
+        if let ([result], Ok(lines)) = (&report.results[..], &*lines)
+            && result.answer == Answer::Holds
+        {
+            if let Err(error) = OutputFile::write_unredacted(&self.path, lines, report) {
+                self.fail(format!("the witness can't be written: {error}"), report);
             }
-            ([result], Ok(lines)) if result.answer == Answer::Holds => match OutputFile::write(&self.path, lines) {
-                Ok(()) => return,
-                Err(error) => format!("the witness can't be written: {error}"),
-            },
+            return;
+        }
+
+        match (&mut report.results[..], &*lines) {
+            (several @ [_, _, ..], _) => {
+                let count = several.len();
+                self.fail(format!("--witness takes one history, not {count}; --merge checks several as one"), report);
+            }
             ([result], Err(cause)) if result.answer == Answer::Holds => {
                 let scope = if result.is_per_key() { "each key" } else { "the history" };
                 let detail = format!("{scope} is linearizable, but there is no witness: {}", cause.detail);
                 result.answer = Answer::Unknown;
                 result.cause = Some(Unknown { detail, ..cause.clone() });
                 result.measures.clear();
-                return;
             }
-            _ => return,
-        };
+            _ => {}
+        }
+    }
+
+    fn fail(&self, message: String, report: &mut Report) {
         report.errors.push(InputError { path: self.path.display().to_string(), position: None, message });
     }
 }

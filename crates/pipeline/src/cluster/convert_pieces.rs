@@ -32,7 +32,7 @@ impl Sink {
                     "one file of {id} would not fit into memory; {} becomes a folder of files",
                     path.display()
                 ));
-                OutputFolder::create(path, Readers::of_conversion(inputs, path)).map(|folder| Self::Folder(folder, 0))
+                OutputFolder::create(path, Readers::of_copy(inputs, path)).map(|folder| Self::Folder(folder, 0))
             }
             _ => Err(io::Error::other(format!(
                 "one file of {id} would not fit into memory; give a new path, which becomes a folder, or raise --max-memory"

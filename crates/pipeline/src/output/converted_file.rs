@@ -18,7 +18,7 @@ impl ConvertedFile {
     /// The file is no more readable than these inputs.
     #[doc(hidden)]
     pub fn create(path: &Path, inputs: &[InputPlace]) -> io::Result<Self> {
-        let file = OutputFile::create_for(path, Readers::of_conversion(inputs, path))?;
+        let file = OutputFile::create_for(path, Readers::of_copy(inputs, path))?;
         Ok(match path.extension().unwrap_or_default().to_ascii_lowercase().to_str() {
             Some("gz") => Self::Gzip(GzEncoder::new(file, flate2::Compression::default())),
             Some("zst" | "zstd") => {

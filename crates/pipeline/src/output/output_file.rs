@@ -1,7 +1,9 @@
 //! Files and folders that appear whole: they are written under another name and then renamed, so that a reader finds the old content or
 //! the new, and two runs never mix.
 
+use super::guard::places_read;
 use super::readers::Readers;
+use causet_report::outcome::Report;
 use std::collections::BTreeSet;
 use std::fs::{self, File};
 use std::io::{self, Write};
@@ -136,11 +138,19 @@ impl OutputFile {
 
     /// Writes a whole file.
     pub fn write(path: &Path, bytes: &[u8]) -> io::Result<()> {
-        let mut file = Self::create(path)?;
-        file.write_all(bytes)?;
+        Self::create(path)?.fill(bytes)
+    }
+
+    /// Writes a whole file that has unredacted values of the inputs of a report, and is no more readable than these.
+    pub fn write_unredacted(path: &Path, bytes: &[u8], report: &Report) -> io::Result<()> {
+        Self::create_for(path, Readers::of_copy(&places_read(report), path))?.fill(bytes)
+    }
+
+    fn fill(mut self, bytes: &[u8]) -> io::Result<()> {
+        self.write_all(bytes)?;
         // Pipes and devices can't be synchronized.
-        let _ = file.to.sync_all();
-        file.finish()
+        let _ = self.to.sync_all();
+        self.finish()
     }
 }
 

@@ -1,4 +1,4 @@
-//! Who may read a converted file: nobody who could not read its inputs.
+//! Who may read a file with unredacted values: nobody who could not read its inputs.
 
 use causet_formats::input::InputPlace;
 use causet_formats::owner_only;
@@ -15,8 +15,8 @@ pub(crate) enum Readers {
 }
 
 impl Readers {
-    /// What comes from standard input or a backend counts as private.
-    pub(crate) fn of_conversion(inputs: &[InputPlace], output: &Path) -> Self {
+    /// What comes from standard input, a backend or no file at all counts as private.
+    pub(crate) fn of_copy(inputs: &[InputPlace], output: &Path) -> Self {
         let folder = output.parent().map(|parent| Path::new(".").join(parent)).unwrap_or_default();
         let output = output.canonicalize().or_else(|_| folder.canonicalize()).unwrap_or_default();
 
@@ -25,7 +25,7 @@ impl Readers {
             InputPlace::Ignored { .. } => true,
             _ => false,
         });
-        if are_public { Self::Usual } else { Self::Owner }
+        if are_public && !inputs.is_empty() { Self::Usual } else { Self::Owner }
     }
 
     pub(super) fn create_file(self, path: &Path) -> io::Result<File> {

@@ -7,14 +7,14 @@ use super::options::Layout;
 use super::otlp::Endpoint;
 use super::span::{Event, SERVER_BITS, Span};
 use super::{ServeOptions, ServerNews, SpanTarget, Tell};
-use crate::formats::json_text;
 use crate::formats::traces::otlp::{export_request, json_write};
+use crate::formats::{json_text, owner_only};
 use crate::node::record::attributes::{ExactPlace, clock_pairs, operation_pairs, resource_with};
 use crate::node::record::{SpanRole, attributes};
 use crate::node::{Cluster, Declared, Promise, SystemInfo};
 use crate::store::{NewLink, NewScope, NewSpan, SpanStore, StoreBuilder};
 use causet_checkers::history::Value;
-use std::fs::{File, OpenOptions};
+use std::fs::File;
 use std::io::{self, Read, Seek, SeekFrom, Write};
 use std::sync::atomic::{AtomicBool, Ordering};
 use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
@@ -154,7 +154,7 @@ impl Sink {
                 Ok(Self::Otlp(Box::new(endpoint), Backlog::default()))
             }
             SpanTarget::File(path) => {
-                let file = OpenOptions::new().read(true).append(true).create(true).open(path).and_then(end_line);
+                let file = owner_only::append_like(path, &options.data).and_then(end_line);
                 let file = file.map_err(|error| format!("{}: {error}", path.display()))?;
                 Ok(Self::File(file, path.display().to_string()))
             }

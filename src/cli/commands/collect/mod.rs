@@ -395,7 +395,7 @@ fn serve(args: &Arguments, global: &Global, loaded: Option<&Loaded>) -> Result<u
         let ruling = Ruling::new(violations, coverage.collect());
 
         // Standard output has only problems.
-        last_line(&ruling).iter().for_each(|line| notes::note_formatted(line));
+        last_line(&ruling).iter().for_each(|line| notes::note_formatted(&notes::redacted(line)));
         let has_suspicion = shown.iter().any(|(summary, _)| summary.has_suspicion());
         Ok(if counts { ruling.exit_code(args.live.leniency(has_suspicion)) } else { 0 })
     })
