@@ -227,3 +227,8 @@ fn open_questions() {
 fn spellings_and_encodings_of_files() {
     run("readers");
 }
+
+#[test]
+fn credentials_and_files_that_outputs_would_replace() {
+    run("leaks");
+}

@@ -4,7 +4,8 @@
 
 use crate::kit::released::{
     LATER_RELEASE, RELEASE, RELEASE_0_1_1, RELEASE_0_1_2, RELEASE_0_1_3, RELEASE_0_1_4, RELEASE_0_1_5, RELEASE_0_1_6,
-    RELEASE_0_1_7, RELEASE_0_1_8, RELEASE_0_1_9, assert_none_lost, assert_report_is_kept, elements, fields, parse, stored_by,
+    RELEASE_0_1_7, RELEASE_0_1_8, RELEASE_0_1_9, assert_none_lost, assert_report_is_kept, elements, fields, parse,
+    stored_by,
 };
 use crate::kit::{Desk, run, run_in};
 #[cfg(all(unix, feature = "collect"))]
