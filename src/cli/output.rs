@@ -105,12 +105,6 @@ fn complain_of(errors: &[InputError]) {
     }
 }
 
-/// The parts of `FORMAT[=PATH]`. Without a path, it means standard output.
-pub(super) fn format_and_path(text: &str) -> (&str, Option<PathBuf>) {
-    let (id, path) = text.split_once('=').unwrap_or((text, "-"));
-    (id, (path != "-").then(|| PathBuf::from(path)))
-}
-
 /// Writes a report to its file. Only now is it known what the configuration and the directories have contributed as inputs.
 fn write_report(path: &Path, text: &str, report: &Report) -> Result<(), String> {
     paths::check(OutputKind::Report, path, || places_read(report))?;
@@ -131,7 +125,7 @@ pub(super) fn outputs<T>(
     find: impl Fn(&str) -> Result<T, String>,
 ) -> Result<Vec<(T, Option<PathBuf>)>, String> {
     let output = |text: &String| {
-        let (id, path) = format_and_path(text);
+        let (id, path) = paths::format_and_path(text);
         Ok((find(id)?, path))
     };
     let found: Vec<_> = texts.iter().map(output).collect::<Result<_, String>>()?;

@@ -3,7 +3,6 @@
 //!
 //! The arguments are found in the parsed command line, so no subcommand has a guard of its own, and none can lack one.
 
-use super::output::format_and_path;
 use causet_formats::input::{self, IgnoreRules, InputPlace, is_backend};
 use causet_gate::{baseline, config};
 use causet_pipeline::{OutputKind, writable_format};
@@ -63,6 +62,12 @@ impl Argument<'_> {
             Role::Inputs | Role::Reads | Role::Directory => None,
         }
     }
+}
+
+/// The parts of `FORMAT[=PATH]`. Without a path, it means standard output.
+pub(super) fn format_and_path(text: &str) -> (&str, Option<PathBuf>) {
+    let (id, path) = text.split_once('=').unwrap_or((text, "-"));
+    (id, (path != "-").then(|| PathBuf::from(path)))
 }
 
 /// Checks all output files of a command line.

@@ -74,13 +74,13 @@ pub(super) fn announces_id(label: &str) -> bool {
 }
 
 /// Whether letters are one word, or several in camel case.
-pub(super) fn is_words(part: &str) -> bool {
+fn is_words(part: &str) -> bool {
     part.bytes().all(|byte| byte.is_ascii_lowercase()) || 10 * letters_in_words(part) >= 9 * part.len()
 }
 
-/// Whether a word has both cases, and less than half of it can be read.
+/// Whether a word has both cases, and at most half of it can be read.
 pub(super) fn is_noise(word: &str) -> bool {
-    has_both_cases(word) && 2 * letters_in_words(word) < word.len()
+    has_both_cases(word) && 2 * letters_in_words(word) <= word.len()
 }
 
 /// The signs of base64 also divide paths and names. So parts are joined from one with noise to the last before a word or an id.

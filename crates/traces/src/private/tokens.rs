@@ -3,6 +3,7 @@
 //! The prefixes are those that vendors publish for secret scanners; they were compared with the rules of Gitleaks. A scanner also
 //! demands the exact length, to keep its false positives low. Here a token may be cut off, and a false positive costs little.
 
+use super::random::is_noise;
 use super::scan::{Secret, Source, runs};
 
 /// These are rare in names, so that a short rest is enough.
@@ -186,14 +187,14 @@ fn is_name(rest: &str) -> bool {
     begins_with_word && !rest.bytes().any(|byte| byte.is_ascii_uppercase())
 }
 
-/// Some tokens go on in standard base64. A slash before a plain word continues a path instead.
+/// Some tokens go on in standard base64. A slash before a word or a number continues a path instead.
 fn end_of_base64(text: &str, mut end: usize) -> usize {
     let bytes = text.as_bytes();
     // The limit keeps the search linear if every segment of a path is a token.
     for _ in 0..64 {
         let Some(sign @ (b'+' | b'/')) = bytes.get(end) else { break };
         let length = bytes[end + 1..].iter().take_while(|byte| byte.is_ascii_alphanumeric()).count();
-        if length == 0 || *sign == b'/' && super::random::is_words(&text[end + 1..=end + length]) {
+        if length == 0 || *sign == b'/' && !is_noise(&text[end + 1..=end + length]) {
             break;
         }
         end += 1 + length;
