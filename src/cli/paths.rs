@@ -27,12 +27,13 @@ enum Role {
 }
 
 /// By the id of an argument, which is the name of its field. A test demands a role for each argument that takes a path.
-fn role(id: &str) -> Option<Role> {
+fn role(subcommand: &str, id: &str) -> Option<Role> {
     Some(match id {
         "report" => Role::Report,
         "witness" => Role::Witness,
-        "to" => Role::Conversion,
-        "traces" => Role::AppendedSpans,
+        "to" if subcommand == "convert" => Role::Conversion,
+        "traces" if subcommand == "serve" => Role::AppendedSpans,
+        "traces" | "histories" if subcommand == "init" => Role::Inputs,
         "inputs" | "reference" | "schema" | "folder" => Role::Inputs,
         "bin" | "config" | "from" | "model" | "nodes_file" | "replay" | "secret_file" | "system" | "token_file"
         | "what" => Role::Reads,
@@ -73,9 +74,9 @@ pub(super) fn format_and_path(text: &str) -> (&str, Option<PathBuf>) {
 /// Checks all output files of a command line.
 pub(super) fn check_outputs(matches: &ArgMatches) -> Result<(), String> {
     let mut arguments = Vec::new();
-    for matches in std::iter::successors(Some(matches), |matches| Some(matches.subcommand()?.1)) {
+    for (subcommand, matches) in std::iter::successors(matches.subcommand(), |(_, matches)| matches.subcommand()) {
         for id in matches.ids().map(clap::Id::as_str) {
-            let Some(role) = role(id) else { continue };
+            let Some(role) = role(subcommand, id) else { continue };
             let values = matches.try_get_raw(id).ok().flatten().into_iter().flatten();
             arguments.extend(values.map(|value| Argument { role, value }));
         }
@@ -148,7 +149,9 @@ mod tests {
         let mut outputs = 0;
         for (words, argument) in path_arguments(&Cli::command(), "causet") {
             let id = argument.get_id().as_str();
-            let role = role(id).unwrap_or_else(|| panic!("`{id}` of `{words}` takes a path; give it a role"));
+            let subcommand = words.rsplit(' ').next().unwrap();
+            let role =
+                role(subcommand, id).unwrap_or_else(|| panic!("`{id}` of `{words}` takes a path; give it a role"));
 
             let names = format!("{:?}", argument.get_value_names());
             assert!(role != Role::Directory || names.contains("DIR"), "`{id}` of `{words}` is no directory");

@@ -128,6 +128,7 @@ fn ids_and_names_that_look_random_stay() {
         "0x52908400098527886E0F7030069857D2E4169EE7 01HZX3K9QW8R5T2V7B4N6M1PDC",
         "npm_config_cache sk_test_helpers sk-learn-model-server meta-llama/Llama-3.1-405B-Instruct-FP8",
         "mysql -h db -P 3306 -p shop",
+        "jdbc:oracle:thin:@db:1521/shop",
         "docker run -u 1000:1000 -p 8080:80 nginx:1.27.0@sha256:0a1b",
         "git@github.com:22 mailto:ann@example.com http://web:8080 http://web:{port} file://C:\\Users",
         "the row is identified by its key; token JSONDecodeError; pass: 3, fail: 0",
@@ -138,6 +139,18 @@ fn ids_and_names_that_look_random_stay() {
 
     let id = "Zq7Kx9Lm2Vb4TnZq7Kx9Lm2Vb4Tn";
     assert_eq!(Privacy::default().attribute("messaging.message.id", id, None), id);
+}
+
+#[test]
+fn a_snapshot_masks_secrets_and_keeps_ids() {
+    for name in
+        ["GET http://api:{id}", "GET token:{id}", "POST /hooks/{id}", "GET /users/{id}/token", "login password=***"]
+    {
+        assert_eq!(without_secrets(name), name);
+    }
+    for (name, masked) in [("login password={id}", "login password=***"), ("GET /ghp_{id}", "GET /***")] {
+        assert_eq!(without_secrets(name), masked);
+    }
 }
 
 #[test]

@@ -75,7 +75,7 @@ pub(in crate::cli) fn run(args: &Arguments) -> Result<u8, String> {
 fn without_secrets(section: &str) -> String {
     let mut shown = String::new();
     for line in section.split_inclusive('\n') {
-        let setting = line.find(" = ").filter(|_| !line.starts_with('#')).unwrap_or(0);
+        let setting = if line.starts_with('#') { 0 } else { line.find(" = ").unwrap_or(0) };
         shown += &line[..setting];
         shown += &redacted(&line[setting..]);
     }

@@ -205,7 +205,9 @@ fn bare_login(text: &str, range: &Range<usize>) -> Option<Range<usize>> {
     let (host, port) = address.split_once(':')?;
 
     let has_port = port.starts_with(|letter: char| letter.is_ascii_digit()) && !host.starts_with("sha");
-    let is_login = has_port && password.len() >= MIN_BARE_PASSWORD_BYTES && !password.starts_with("//");
+    // A URL and Oracle's address have rules of their own.
+    let has_scheme = password.starts_with("//") || password.starts_with("oracle:");
+    let is_login = has_port && !has_scheme && password.len() >= MIN_BARE_PASSWORD_BYTES;
     let name = user.rsplit(['=', '"', '\'']).next().unwrap_or_default();
     is_login.then(|| range.start + user.len() - name.len()..range.start + login.len())
 }

@@ -9,9 +9,9 @@ use super::secrets::{replace, secrets_in};
 use super::urls;
 use crate::ids::ID_PLACEHOLDER;
 
-/// Takes the place of an id while secrets are searched, so that `password={id}` gets the mask of any other password. It is
-/// hexadecimal, and so no secret by itself.
-const SOME_ID: &str = "5a1d0c7e9b3f5a1d0c7e9b3f";
+/// Takes the place of an id while secrets are searched, so that `password={id}` gets the mask of any other password. As a
+/// number, it is no secret by itself, and passes for the port of a URL.
+const SOME_ID: &str = "918273645546372819082736";
 
 /// A name without the logins, queries and fragments of its URLs.
 pub fn masked_name(name: &str) -> String {
