@@ -92,9 +92,15 @@ impl Planter {
         self.name(field)
     }
 
-    /// For a field that is an id in some format, or that a counterexample quotes.
+    /// For a field that a counterexample quotes.
     fn name(&mut self, field: &'static str) -> String {
         self.plant(field, self.forms[(self.of_field(field) >> 8) as usize % self.forms.len()])
+    }
+
+    /// For a field whose spaces and `@` a conversion replaces: the file then no longer has a login or a command line.
+    fn word(&mut self, field: &'static str) -> String {
+        let forms = Vec::from_iter(self.forms.iter().filter(|form| !form.0.contains([' ', '@'])));
+        self.plant(field, *forms[(self.of_field(field) >> 8) as usize % forms.len()])
     }
 
     /// For a key or a value of an operation.
@@ -126,6 +132,7 @@ fn lines(records: impl IntoIterator<Item = Value>) -> String {
 
 /// Requests with a call each, which fails from `first_failed` on.
 fn otlp(planter: &mut Planter, first_failed: u64) -> String {
+    let attribute_name = planter.word("name of an attribute");
     let mut text = |field| planter.text(field);
     let (mut roots, mut calls, mut logs) = (Vec::new(), Vec::new(), Vec::new());
     for number in 1..=24_u64 {
@@ -146,7 +153,7 @@ fn otlp(planter: &mut Planter, first_failed: u64) -> String {
             attribute("app.note", text("attribute")),
             attribute("server.address", text("peer")),
             attribute("code.function.name", text("function")),
-            attribute(&text("name of an attribute"), "x"),
+            attribute(&attribute_name, "x"),
             {"key": "app.list", "value": {"arrayValue": {"values": [{"stringValue": text("item of a list")}]}}},
             {"key": "app.map", "value": {"kvlistValue": {"values": [attribute(&text("key of a map"), text("value of a map"))]}}},
         ]);
@@ -178,7 +185,7 @@ fn otlp(planter: &mut Planter, first_failed: u64) -> String {
 
     let scope = json!({"name": text("scope"), "version": text("version of a scope")});
     let build = attribute("app.build", text("attribute of a resource"));
-    let resource = json!({"attributes": [attribute("service.name", planter.name("service")), build]});
+    let resource = json!({"attributes": [attribute("service.name", planter.word("service")), build]});
     lines([
         json!({"resourceSpans": [{"resource": resource, "scopeSpans": [{"spans": roots}, {"scope": scope, "spans": calls}]}]}),
         json!({"resourceLogs": [{"resource": resource, "scopeLogs": [{"logRecords": logs}]}]}),
