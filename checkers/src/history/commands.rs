@@ -28,7 +28,7 @@ pub const MAX_RECORDED_BYTES: usize = 512;
 pub const DIGEST_PREFIX: &str = "sha256:";
 
 /// By how much the clocks of two hosts may differ unnoticed, if the user has stated no bound.
-pub(crate) const PLAUSIBLE_SKEW_NANOS: i64 = 100_000_000;
+pub const PLAUSIBLE_SKEW_NANOS: i64 = 100_000_000;
 
 /// The kind of the step that marks a violation which such a difference explains.
 pub const SKEW_STEP: &str = "suspected-skew";

@@ -7,18 +7,6 @@ use crate::outcome::{Analysis, Finding, RootCause, ServerFault};
 use crate::statistics::grouped;
 use std::collections::BTreeSet;
 
-/// The rules whose findings follow from slow or failed calls.
-const OF_SYMPTOMS: [&str; 8] = [
-    "concurrency-limit",
-    "error-status",
-    "exception-cascade",
-    "high-latency",
-    "queueing",
-    "retry-storm",
-    "timeout",
-    "wasted-work",
-];
-
 /// Findings that say the same, by their positions.
 pub(super) struct Group {
     /// The worst first.
@@ -70,21 +58,16 @@ enum Key<'a> {
 pub(super) fn groups(analysis: &Analysis, merged: bool) -> Vec<Group> {
     let findings = &analysis.findings;
     let causes = analysis.root_causes.iter();
-    let causes: Vec<_> =
-        causes.filter_map(|cause| Some((cause, analysis.finding_of(cause)?, callers(cause, analysis)))).collect();
+    let causes: Vec<_> = causes.filter_map(|cause| Some((cause, analysis.finding_of(cause)?))).collect();
     let wordings: Vec<String> = findings.iter().map(Finding::wording).collect();
     let key = |(at, finding): (usize, &Finding)| {
-        let follows_fault = |cause: &RootCause| {
-            let is_client = analysis.servers.iter().any(|servers| servers.clients.contains(&finding.span.service));
-            let is_symptom =
-                OF_SYMPTOMS.contains(&&*finding.rule) && (is_client || finding.span.service == cause.service);
-            is_symptom && analysis.fault_of(cause).is_some()
+        let is_symptom_of = |cause: &RootCause| {
+            let mut incidents = analysis.incidents_of(cause);
+            finding.rule != Finding::OUTAGE && incidents.any(|of| of.symptoms.findings.contains(&finding.fingerprint))
         };
-        let own_cause = causes.iter().find(|(_, own, _)| *own == at || finding.is_restated_by(&findings[*own]));
-        let explaining =
-            || causes.iter().find(|(cause, _, callers)| follows_fault(cause) || explains(cause, callers, finding));
-        match own_cause.or_else(explaining) {
-            Some((_, cause, _)) => (Key::Cause(*cause), at),
+        let own_cause = causes.iter().find(|(_, own)| *own == at || finding.is_restated_by(&findings[*own]));
+        match own_cause.or_else(|| causes.iter().find(|(cause, _)| is_symptom_of(cause))) {
+            Some((_, cause)) => (Key::Cause(*cause), at),
             None if merged && finding.rule != Finding::FAULTY_SERVER => {
                 (Key::Equal(&findings[at].rule, finding.severity, &wordings[at]), at)
             }
@@ -107,44 +90,4 @@ pub(super) fn groups(analysis: &Analysis, merged: bool) -> Vec<Group> {
     let all = grouped(findings.iter().enumerate().map(key)).into_iter();
     let (of_causes, others): (Vec<_>, Vec<_>) = all.partition(|(key, _)| matches!(key, Key::Cause(_)));
     of_causes.into_iter().chain(others).map(group).collect()
-}
-
-/// The services from which calls lead to a cause. It names only those of one kind of request as waiting.
-fn callers<'a>(cause: &'a RootCause, analysis: &'a Analysis) -> BTreeSet<&'a str> {
-    let mut callers: BTreeSet<&str> = cause.waiting.iter().map(String::as_str).collect();
-    let mut next: Vec<&str> = callers.iter().copied().chain([&*cause.service]).collect();
-    let calls = analysis.tables.iter().flat_map(|tables| &tables.dependencies);
-    let mut by_callee = foldhash::HashMap::from_iter(grouped(calls.map(|call| (&*call.callee, &*call.caller))));
-    while let Some(callee) = next.pop() {
-        next.extend(by_callee.remove(callee).into_iter().flatten().filter(|caller| callers.insert(caller)));
-    }
-    callers
-}
-
-/// Whether a finding is about the calls in which a cause shows, or about callers that only pass them on.
-fn explains(cause: &RootCause, callers: &BTreeSet<&str>, finding: &Finding) -> bool {
-    let number = |name: &str| finding.evidence.iter().find(|number| number.name == name).map(|number| number.value);
-    let is_own = match (number("errors-that-began-here"), number("errors"), number("own-share")) {
-        (Some(own), Some(all), _) => 2.0 * own > all,
-        (.., Some(share)) => share > 0.5,
-        _ => false,
-    };
-    let span = &finding.span;
-    let is_there = |service: &str, operation: &str| {
-        service == cause.service || cause.exemplars.iter().any(|of| of.service == service && of.operation == operation)
-    };
-    let is_of_time = cause.evidence.iter().any(|number| number.name == "request-time");
-    let may_wait = is_of_time && number("own-share").is_some() && callers.contains(&*span.service);
-    let passes_on = !is_own
-        && finding.cause.as_ref().map_or_else(
-            || may_wait || cause.waiting.contains(&span.service),
-            |origin| is_there(&origin.service, &origin.operation),
-        );
-    // A cause whose calls do not fail says nothing about errors that begin in the same service.
-    let is_elsewhere = cause.operation.as_ref().is_some_and(|operation| *operation != span.operation);
-    let is_unrelated = is_of_time && is_elsewhere && is_own && number("errors").is_some();
-    let comes_from_below = !is_own && finding.cause.is_some();
-    let is_in_it = is_there(&span.service, &span.operation) && !comes_from_below;
-    let repeats_it = (&*finding.rule, cause.fault.as_deref()) == ("n-plus-one", Some("more-calls")) && is_in_it;
-    repeats_it || OF_SYMPTOMS.contains(&&*finding.rule) && !is_unrelated && (is_in_it || passes_on)
 }

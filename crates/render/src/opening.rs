@@ -3,10 +3,10 @@
 //! An input brings its own question. Of one trace, the reader asks where its time went; of steady traffic, which requests cost
 //! most; of an incident, what caused it.
 
-use crate::numbers::{clock, counted, duration};
+use crate::numbers::{clock, count, counted, duration};
 use crate::outcome::{
-    Analysis, Confidence, Finding, PathStep, Report, RequestCost, RootCause, ServerFault, Severity, SlowTrace, Tables,
-    Waterfall, WaterfallRow,
+    Analysis, Confidence, Finding, Harm, HarmEffect, Incident, PathStep, Report, RequestCost, RootCause, ServerFault,
+    Severity, SlowTrace, Tables, Waterfall, WaterfallRow,
 };
 
 /// The most requests, or parts of a critical path, that are named.
@@ -110,7 +110,12 @@ fn time_of_trace(analysis: &Analysis) -> Option<String> {
     let is_unended = rows.iter().any(|row| row.span.span_id == root.span_id && row.end_ns.is_none());
     let verb = if is_unended { "has not ended after" } else { "took" };
 
-    let steps: Vec<String> = greatest(critical_path, |step| step.share).iter().map(path_step).collect();
+    let mut steps: Vec<String> = greatest(critical_path, |step| step.share).iter().map(path_step).collect();
+    let unexplained = 1.0 - critical_path.iter().map(|step| step.share).sum::<f64>();
+    if unexplained >= MIN_SHARE {
+        steps.push(format!("{} unexplained", percent(unexplained)));
+    }
+
     let request = quoted_label(&root.service, &root.operation);
     Some(format!("{request} {verb} {}{other_duration}; critical path: {}", duration(*root_ns), steps.join(", ")))
 }
@@ -208,18 +213,40 @@ impl Claim {
     }
 
     pub(crate) fn of_cause(report: &Report, cause: &RootCause) -> Self {
-        let timed = report.analysis.summary.is_some_and(|summary| summary.timed);
-        let lasted = cause.evidence.iter().find(|number| number.name == RootCause::LASTED);
-        let when = match (cause.onset_ns.filter(|_| timed), lasted) {
-            (Some(onset), Some(lasted)) => {
-                format!(" ({} to {})", clock(onset), clock(onset.saturating_add((lasted.value * 1e9) as u64)))
-            }
-            (Some(onset), None) => format!(", since {}", clock(onset)),
-            (None, _) => String::new(),
-        };
+        let when = when(report, cause.onset_ns, cause.end_ns);
         let rest = format!(" (confidence {}): {}{when}", cause.confidence.id(), cause.reason);
         Self { subject: format!("{} {}", name(cause), verdict(report, cause)), rest }
     }
+}
+
+/// The period of a cause or an incident, with the punctuation that joins it to a sentence.
+pub(crate) fn when(report: &Report, start_ns: Option<u64>, end_ns: Option<u64>) -> String {
+    let timed = report.analysis.summary.is_some_and(|summary| summary.timed);
+    match (start_ns.filter(|_| timed), end_ns) {
+        (Some(start), Some(end)) => format!(" ({} to {})", clock(start), clock(end)),
+        (Some(start), None) => format!(", since {}", clock(start)),
+        (None, _) => String::new(),
+    }
+}
+
+/// Such as "120 of 300 `GET /cart` requests were slow".
+pub(crate) fn harm(incident: &Incident) -> Option<String> {
+    let Harm { service, operation, unit, effect, harmed, of } = incident.harm.as_ref()?;
+    let number = of.map_or_else(|| count(*harmed), |all| format!("{} of {}", count(*harmed), count(all)));
+    let plural = if of.unwrap_or(*harmed) == 1 { "" } else { "s" };
+    let were = if *harmed == 1 { "was" } else { "were" };
+
+    let which = match operation {
+        Some(operation) => format!("`{operation}` {}{plural}", unit.id()),
+        None => format!("{}{plural} to {service}", unit.id()),
+    };
+    let what = match effect {
+        HarmEffect::Slow => format!("{were} slow"),
+        HarmEffect::Failed => "failed".to_owned(),
+        HarmEffect::Degraded => "had a part that failed or is missing".to_owned(),
+        HarmEffect::SlowOrFailed => format!("failed or {were} slow"),
+    };
+    Some(format!("{number} {which} {what}"))
 }
 
 /// What a suspect is said to be; the subject is its name.

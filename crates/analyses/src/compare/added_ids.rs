@@ -79,7 +79,13 @@ impl<'a> AddedIds<'a> {
             let is_counted = |root: &Operation<String>| side == 0 || !sides[0].roots.contains_key(root);
             let mut routes_by_root = BTreeMap::new();
             for (root, traces) in calls.roots.iter().filter(|(root, _)| is_counted(root)) {
-                let request = CallKind { caller: None, callee: root.clone(), work: String::new(), is_inner: false };
+                let request = CallKind {
+                    caller: None,
+                    callee: root.clone(),
+                    work: String::new(),
+                    is_inner: false,
+                    is_message: false,
+                };
                 let Some(route) = self.route_with_added_id(&request) else { continue };
                 requests.entry(route.clone()).or_default().traces[side] += traces;
                 routes_by_root.insert(root, route);
@@ -104,7 +110,13 @@ impl<'a> AddedIds<'a> {
         let template = self.templates.get(&**name).or(name.contains(ID_PLACEHOLDER).then_some(name))?;
 
         let callee = Operation { name: template.clone(), ..call.callee.clone() };
-        Some(CallKind { caller: call.caller.clone(), callee, work: String::new(), is_inner: call.is_inner })
+        Some(CallKind {
+            caller: call.caller.clone(),
+            callee,
+            work: String::new(),
+            is_inner: call.is_inner,
+            is_message: call.is_message,
+        })
     }
 
     /// The call with its template for a name, if one side has added an id to its route.

@@ -20,6 +20,8 @@ pub(super) struct CallKind<T = String, Work = String> {
     pub work: Work,
     /// Whether these are spans inside of a process that call nobody.
     pub is_inner: bool,
+    /// Whether they are messages from the caller, whose durations include the wait in a queue.
+    pub is_message: bool,
 }
 
 /// The calls of a group of traces.
@@ -188,7 +190,7 @@ impl Calls {
         let spans =
             family.by_trace().items().iter().map(|span| store.span(*span as usize)).filter(|span| counts(span.trace()));
         let mut insert = |groups: Vec<(CallKind<Sym, usize>, Vec<Made>)>| {
-            for (CallKind { caller, callee, work, is_inner }, mut made) in
+            for (CallKind { caller, callee, work, is_inner, is_message }, mut made) in
                 groups.into_iter().filter(|(_, made)| !made.is_empty())
             {
                 if store.has_links() {
@@ -196,8 +198,13 @@ impl Calls {
                     made.order_by_number(|call| call.trace);
                 }
                 let caller = caller.map(|caller| store.text(caller).to_owned());
-                let kind =
-                    CallKind { caller, callee: callee.text(store), work: works.labels()[work].clone(), is_inner };
+                let kind = CallKind {
+                    caller,
+                    callee: callee.text(store),
+                    work: works.labels()[work].clone(),
+                    is_inner,
+                    is_message,
+                };
                 calls.groups.insert(kind, group(store, made, root_of, part));
             }
         };
@@ -244,7 +251,8 @@ impl Made {
 fn kind_of(family: &Family, span: StoredSpan<'_>, caller: Option<Sym>) -> CallKind<Sym, usize> {
     let store = span.store();
     let work = family.works(store).number(span);
-    CallKind { caller, callee: Operation::of(span), work, is_inner: family.reduced(store).is_inside(span) }
+    let is_message = caller.is_some() && family.reduced(store).kind(span) == SpanKind::Consumer;
+    CallKind { caller, callee: Operation::of(span), work, is_inner: family.reduced(store).is_inside(span), is_message }
 }
 
 fn between_services<'a>(calls: &Family, span: StoredSpan<'a>) -> Option<Call<'a>> {

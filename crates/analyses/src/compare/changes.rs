@@ -130,13 +130,17 @@ fn change(
     if let Some((before, after)) = before.zip(after) {
         (effect, p_value) = change::cliffs_delta(durations([before, after]));
         let expected = before.is_mixed().then(|| before.with_mix_of(after));
-        let [errors, latency] = [errors, latency].map(|compare| {
+        let [errors, mut latency] = [errors, latency].map(|compare| {
             let plain = compare(before, after, chance);
             match &expected {
                 Some(expected) => beyond_mix(plain, compare(expected, after, chance)),
                 None => plain,
             }
         });
+        // Jobs wait by chance, and one long wait is that of all jobs behind it. The time of the jobs has an entry of its own.
+        if let Some(wait) = latency.as_mut().filter(|wait| call.is_message && wait.severity == Some(Severity::Medium)) {
+            wait.severity = Some(Severity::Low);
+        }
         found.extend(errors.or(in_context.errors).into_iter().chain(latency));
     }
     let kind = match (before, after) {

@@ -36,7 +36,13 @@ pub(super) struct ReplacedIds(BTreeMap<CallKind, Route>);
 fn routes_of(call: &CallKind) -> impl Iterator<Item = CallKind> {
     possible_routes(&call.callee.name).map(|name| {
         let callee = Operation { name, ..call.callee.clone() };
-        CallKind { caller: call.caller.clone(), callee, work: String::new(), is_inner: call.is_inner }
+        CallKind {
+            caller: call.caller.clone(),
+            callee,
+            work: String::new(),
+            is_inner: call.is_inner,
+            is_message: call.is_message,
+        }
     })
 }
 

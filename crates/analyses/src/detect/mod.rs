@@ -32,7 +32,7 @@ use crate::calls::{Account, Call, CallTable, Family, Identity, Operation};
 use crate::causal::CausalOutline;
 use crate::outcome::{ServerAccount, Severity, SpanRef};
 use crate::registry::Entry;
-use crate::store::{SpanStore, StoredSpan};
+use crate::store::{SpanStore, StoredSpan, Watermark};
 use causet_checkers::budget::Stop;
 use causet_checkers::order::Sort;
 use causet_report::outcome::Finding;
@@ -102,6 +102,7 @@ pub struct View<'a> {
     stop: Stop,
     /// Whether the tallies are judged without being merged. Then they omit the operations that can't have a finding.
     is_final: bool,
+    watermark: Watermark,
 }
 
 /// How many spans an operation has, and when they started.
@@ -144,6 +145,7 @@ impl<'a> View<'a> {
             stop: stop.clone(),
             clusters,
             is_final: false,
+            watermark: store.watermark(),
         }
     }
 
@@ -151,6 +153,12 @@ impl<'a> View<'a> {
     #[must_use]
     pub fn of_all_traces(self, is_final: bool) -> Self {
         Self { is_final, ..self }
+    }
+
+    /// Says that all spans have been exported, so that those which are missing at the end count too.
+    #[must_use]
+    pub fn of_finished_traces(self) -> Self {
+        Self { watermark: Watermark::FINISHED, ..self }
     }
 
     fn operation(&self, span: StoredSpan<'_>) -> usize {
@@ -246,6 +254,8 @@ pub struct Tallies {
     unexamined: BTreeSet<Unexamined>,
     leaders: KnownLeaders,
     availability: Availability,
+    /// The watermark, if a span after it lacks its parent.
+    ragged_end: Option<Watermark>,
 }
 
 impl Tallies {
@@ -263,7 +273,9 @@ impl Tallies {
             },
             || ALL.par_iter().map(|detector| (detector.tally)(view, &settings.of(detector))).collect(),
         );
-        Self { by_detector, leaders: KnownLeaders::among(view.store, &view.clusters, |_| true), ..servers }
+        let leaders = KnownLeaders::among(view.store, &view.clusters, |_| true);
+        let ragged_end = instrumentation::orphan_spans::awaits_parents(view).then_some(view.watermark);
+        Self { by_detector, leaders, ragged_end, ..servers }
     }
 
     /// Only what happened to the servers of a cluster. With `is_final`, the store has all traces.
@@ -323,6 +335,12 @@ impl Tallies {
         self.is_cut_short
     }
 
+    /// The time from which on missing spans were not judged, if any seem to be missing there.
+    #[doc(hidden)]
+    pub fn ragged_end(&self) -> Option<Watermark> {
+        self.ragged_end
+    }
+
     /// When the calls to each address succeeded.
     pub fn availability(&self) -> &Availability {
         &self.availability
@@ -361,6 +379,7 @@ impl Tallies {
         self.unexamined.extend(other.unexamined);
         self.unrecorded.extend(other.unrecorded);
         self.is_cut_short |= other.is_cut_short;
+        self.ragged_end = self.ragged_end.or(other.ragged_end);
         if let Some(members) = other.members {
             self.members.get_or_insert_default().merge(members);
         }

@@ -64,10 +64,18 @@ impl<'a> Request<'a> {
     fn describe(&self, family: &Family) -> SlowTrace {
         let (root, store) = (self.root, self.root.store());
         let own = family.by_trace().of(root.trace() as u32);
-        let path = match &self.work {
+        let mut path = match &self.work {
             Some(work) => TracePath::through_links(store, family, root, &work.spans, &work.senders),
             None => TracePath::new(store, family, root),
         };
+        path.add_later_fragments(store, family, root);
+
+        // The shares stand beside the duration of the trace, and must not hide that the path covers only a part of it.
+        let mut critical_path = path_steps(store, family, &path);
+        let explained_ns = critical_path.iter().map(|step| step.self_ns).fold(0, u64::saturating_add);
+        if explained_ns < self.duration_ns - self.duration_ns / 10 {
+            critical_path.iter_mut().for_each(|step| step.share = step.self_ns as f64 / self.duration_ns as f64);
+        }
 
         SlowTrace {
             trace_id: format!("{:032x}", root.trace_id()),
@@ -77,7 +85,7 @@ impl<'a> Request<'a> {
             root_ns: family.by_waits(store).duration(root),
             spans: own.len() as u64,
             errors: own.iter().filter(|span| store.span(**span as usize).has_failed()).count() as u64,
-            critical_path: path_steps(store, family, &path),
+            critical_path,
         }
     }
 }

@@ -6,6 +6,7 @@ use super::contrast::{Baseline, Contrast, Explained};
 use super::evidence::failures::InstanceFailures;
 use super::evidence::silent_callee::SilentCallee;
 use super::evidence::work::MoreWork;
+use super::explain::backlog::{Backlog, Imbalance};
 use super::measures::error_origin::Failing;
 use super::measures::point::Point;
 use super::measures::timing::Place;
@@ -13,7 +14,8 @@ use super::share::Share;
 use super::suspect::{Facts, Suspect};
 use crate::calls::Operation;
 use crate::change::{Slowdown, severity_of_failures};
-use crate::outcome::{Confidence, Impact, Quotation, Severity};
+use crate::outcome::{Confidence, Footprint, Impact, Quotation, Severity};
+use std::ops::Range;
 
 /// Maximum number of changes whose spans are the examples of a cause.
 const MAX_EXAMPLES: usize = 8;
@@ -43,6 +45,9 @@ pub(crate) struct Cause<'a> {
     pub onset_ns: Option<u64>,
     /// How long it lasted, if it is over.
     pub lasted_ns: Option<u64>,
+    /// Whether it was a short slowdown at the start of the input.
+    pub resembles_warm_up: bool,
+    pub footprint: Footprint,
     pub impact: Option<Impact>,
     /// The ids of the slow or failed traces that it explains, ascending.
     pub affected: Vec<u128>,
@@ -74,6 +79,8 @@ pub(crate) struct Story<'a> {
     pub is_network: bool,
     pub work: Option<MoreWork<'a>>,
     pub silent: Option<SilentCallee<'a>>,
+    /// The numbers of the queue, if messages wait.
+    pub backlog: Option<Backlog>,
     /// The calls per second, normally and now, if they have surged.
     pub rates: Option<[f64; 2]>,
     /// The route of the callee, or the call that timed out, where the name in the clue would mislead.
@@ -136,10 +143,6 @@ pub(crate) enum Remark {
     /// So many calls are far slower than any normal one, but too few for a proof.
     Outliers(usize),
     Grows,
-    Over {
-        ns: u64,
-        resembles_warm_up: bool,
-    },
 }
 
 /// Why a change that shows in one service is the doing of another.
@@ -148,6 +151,7 @@ pub(crate) enum BlameShift {
     Misrouted { route: String, usual_callee: String },
     UnknownPath,
     InvalidRequests,
+    MoreJobs,
     DelayInBetween,
     FailureInBetween,
     Holds { scarce: Scarce, owner: String, call: String, longest_ns: u64, usual_ns: u64 },
@@ -196,6 +200,8 @@ impl<'a> Cause<'a> {
             version: None,
             onset_ns: None,
             lasted_ns: None,
+            resembles_warm_up: false,
+            footprint: Footprint::default(),
             impact: None,
             affected: Vec::new(),
             waiting: Vec::new(),
@@ -210,6 +216,29 @@ impl<'a> Cause<'a> {
 
     pub(super) fn is_likely(&self) -> bool {
         self.confidence > Confidence::Low
+    }
+
+    pub(super) fn end_ns(&self) -> Option<u64> {
+        Some(self.onset_ns?.saturating_add(self.lasted_ns?))
+    }
+
+    /// The end only counts if the cause is over.
+    pub(super) fn set_period(&mut self, period: Range<u64>) {
+        self.onset_ns = Some(period.start);
+        self.lasted_ns = self.lasted_ns.map(|_| period.end.saturating_sub(period.start));
+    }
+
+    /// Whether both are likely, and their operations were affected at different times.
+    pub(super) fn is_other_incident(&self, other: &Self) -> bool {
+        let has_ended = |one: &Self, next: &Self| {
+            one.end_ns().is_some_and(|end| next.end_ns().is_none() || Some(end) < next.onset_ns)
+        };
+        self.is_likely()
+            && other.is_likely()
+            && self.operation != other.operation
+            && self.operation.is_some()
+            && other.operation.is_some()
+            && (has_ended(self, other) || has_ended(other, self))
     }
 
     /// Findings are known by service and instance.
@@ -245,10 +274,12 @@ impl<'a> Cause<'a> {
 
         self.onset_ns = None;
         self.lasted_ns = None;
+        self.footprint = Footprint::default();
         for story in self.second.iter_mut().chain([&mut self.story]) {
             story.explained = explained;
             story.rates = None;
-            story.remarks.retain(|remark| !matches!(remark, Remark::Over { .. } | Remark::NewLoad { .. }));
+            story.backlog = None;
+            story.remarks.retain(|remark| !matches!(remark, Remark::NewLoad { .. }));
         }
 
         // Nobody has said that the other traces are normal.
@@ -303,12 +334,17 @@ impl<'a> Story<'a> {
             is_network: suspect.facts.slowness.is_network(),
             work: None,
             silent: None,
+            backlog: None,
             rates: None,
             call: None,
             trend: Trend::Rose,
             explained: Explained::Input,
             remarks: Vec::new(),
         }
+    }
+
+    pub(super) fn imbalance(&self) -> Option<Imbalance> {
+        self.backlog.as_ref()?.imbalance()
     }
 
     /// Whether both are about the same spans, with the same numbers.

@@ -2,7 +2,7 @@
 //!
 //! The traces are counted in blocks of equal size, in order of time. The durations at each place, and the failures and early ends
 //! of each operation, are each divided into stretches with a high and a low level. Series whose stretches agree belong to one
-//! incident, and together say where it begins and ends. Its traces are then compared with all others.
+//! incident, and together say where it begins and ends. Its traces are then compared with those outside of all incidents.
 
 use super::cause::Cause;
 use super::causes;
@@ -18,10 +18,8 @@ use crate::outcome::Comparison;
 use causet_checkers::order::Sort;
 use rayon::prelude::*;
 
-/// A stretch has at least this many traces and lasts this long, or else has a quarter of all. Shorter ones are bursts, which all
-/// traffic has.
+/// A stretch has at least this many traces, or else a quarter of all.
 const MIN_TRACES: u64 = 30;
-pub(super) const MIN_INCIDENT_NS: u64 = 1_000_000_000;
 /// Maximum number of periods that are compared with the rest.
 const MAX_PERIODS: usize = 3;
 /// Of more series, only those are divided exactly that change most in wider blocks.
@@ -39,17 +37,23 @@ pub(super) fn find<E>(survey: &Survey, poll: &mut Poll<'_, E>) -> Result<Vec<Com
     }
     let (timeline, traces) = (survey.timeline(), survey.timed());
     let blocks = timeline.cuts.len() + 1;
-    let least = MIN_TRACES.max(survey.traces_within(MIN_INCIDENT_NS)).min(traces / 4);
-    let length = |some: u64| (some * blocks as u64).div_ceil(traces).max(1) as usize;
-    let burst = least.min(survey.traces_within(MIN_INCIDENT_NS));
-    let segmenter = Segmenter { blocks, min_length: length(least), burst_length: length(burst) };
+    let min_length = (MIN_TRACES.min(traces / 4) * blocks as u64).div_ceil(traces).max(1) as usize;
+    let segmenter = Segmenter::new(survey.times_of(&timeline), min_length);
     let candidates = candidates(&poll.blocks(&timeline, survey.thinning())?, &segmenter);
-    let period = |is_inside: Vec<bool>| Sides::Period(Period { timeline: timeline.clone(), is_inside });
+    let period = |is_inside: Vec<bool>| Sides::Period(Period::new(timeline.clone(), is_inside));
     let compared = poll.compared(candidates.iter().map(|found| period(found.is_high.clone())).collect())?;
 
-    let (mut incidents, mut known) = (Vec::new(), Vec::new());
-    for (Compared { counted, .. }, candidate) in compared.into_iter().zip(candidates) {
-        let sides = bad_sides(&counted.traffic, &candidate, &mut known);
+    let causes: Vec<[Vec<Cause<'_>>; 2]> = compared.iter().map(|of| causes_of_sides(&of.counted.traffic)).collect();
+    let mut known = Vec::new();
+    let mut chosen = Vec::new();
+    for (at, candidate) in candidates.iter().enumerate() {
+        let traffic = &compared[at].counted.traffic;
+        let diluted = diluted_suspect(traffic, &causes[at], &causes[at + 1..]);
+        chosen.push(bad_sides(traffic, causes[at].clone(), candidate, diluted, &mut known));
+    }
+
+    let mut incidents = Vec::new();
+    for ((Compared { counted, .. }, candidate), sides) in compared.into_iter().zip(candidates).zip(chosen) {
         for (mut counted, BadSide { score, is_high }) in std::iter::repeat_n(counted, sides.len()).zip(sides) {
             if !is_high {
                 counted.traffic.reverse();
@@ -61,7 +65,31 @@ pub(super) fn find<E>(survey: &Survey, poll: &mut Poll<'_, E>) -> Result<Vec<Com
     }
 
     incidents.order_by(|(a, _), (b, _)| b.total_cmp(a));
-    Ok(incidents.into_iter().map(|(_, incident)| incident).collect())
+    set_apart(incidents.into_iter().map(|(_, incident)| incident).collect(), min_length, poll)
+}
+
+/// Counts incidents again whose normal side has another one, which would hide a part of their change. An incident that lies within
+/// another keeps the rest of that, since only the difference is its own.
+fn set_apart<E>(mut incidents: Vec<Compared>, min_length: usize, poll: &mut Poll<'_, E>) -> Result<Vec<Compared>, E> {
+    let periods: Vec<&Period> = incidents.iter().filter_map(|incident| incident.sides.period()).collect();
+    let (mut positions, mut narrowed) = (Vec::new(), Vec::new());
+    for (at, own) in periods.iter().enumerate() {
+        let others = periods.iter().copied().filter(|other| !is_mostly_within(&own.is_inside, &other.is_inside));
+        if let Some(period) = own.apart_from(others).filter(|period| period.normal_blocks() >= 2 * min_length) {
+            positions.push(at);
+            narrowed.push(Sides::Period(period));
+        }
+    }
+
+    for (at, incident) in positions.into_iter().zip(poll.compared(narrowed)?) {
+        incidents[at] = incident;
+    }
+    Ok(incidents)
+}
+
+fn is_mostly_within(blocks: &[bool], others: &[bool]) -> bool {
+    let own = blocks.iter().zip(others).filter(|(is_own, _)| **is_own);
+    2 * own.clone().filter(|(_, is_shared)| **is_shared).count() > own.count()
 }
 
 /// The traces of an incident as a share of those of the longest one, so that a brief stall ranks below a fault that lasts.
@@ -94,7 +122,9 @@ impl Candidate {
         let is_alike = |is_same: bool| {
             let pairs = || self.is_high.iter().zip(&other.is_high).map(|(ours, theirs)| (*ours, *theirs == is_same));
             let agreeing = |level: bool| pairs().filter(|pair| *pair == (level, level)).count();
-            pairs().filter(|(ours, theirs)| ours != theirs).count() < agreeing(true).min(agreeing(false))
+            // Two incidents that fill most of the time are roughly each other's opposite, so that takes a closer match.
+            let strictness = if is_same { 1 } else { 3 };
+            strictness * pairs().filter(|(ours, theirs)| ours != theirs).count() < agreeing(true).min(agreeing(false))
         };
         let Some(is_same) = [true, false].into_iter().find(|is_same| is_alike(*is_same)) else { return false };
         // A small change says little about where a large one begins.
@@ -162,7 +192,13 @@ fn candidates(blocks: &Blocks, segmenter: &Segmenter) -> Vec<Candidate> {
     if let Some(failing) = candidates.iter().position(|candidate| candidate.has_failures) {
         candidates[..=failing].rotate_right(1);
     }
-    candidates.truncate(MAX_PERIODS);
+    // The worst parts of one incident must not take the place of another.
+    let (mut separate, mut parts): (Vec<Candidate>, Vec<Candidate>) = Default::default();
+    for candidate in candidates {
+        let is_part = separate.iter().any(|larger| is_mostly_within(&candidate.is_high, &larger.is_high));
+        if is_part { &mut parts } else { &mut separate }.push(candidate);
+    }
+    let mut candidates: Vec<Candidate> = separate.into_iter().chain(parts).take(MAX_PERIODS).collect();
     for candidate in &mut candidates {
         // The series share their requests, so they are not independent evidence for a change of the level.
         let strongest = candidate.log_odds.iter().map(|odds| odds.abs()).sum::<f64>() / candidate.seed_odds;
@@ -181,17 +217,42 @@ struct BadSide {
     score: f64,
 }
 
-/// The sides of a period that are worth a report. `known` collects the suspects of the periods so far: their incidents lie on one
-/// side of this period, and do not make it the worse one.
-fn bad_sides([low, high]: &[Traffic; 2], candidate: &Candidate, known: &mut Vec<String>) -> Vec<BadSide> {
+/// Those of the low side, and those of the high one.
+fn causes_of_sides([low, high]: &[Traffic; 2]) -> [Vec<Cause<'_>>; 2] {
     let find = |normal, now| causes::find(Contrast { normal, now, baseline: Baseline::Period });
-    let mut causes = <[_; 2]>::from(rayon::join(|| find(high, low), || find(low, high)));
+    rayon::join(|| find(high, low), || find(low, high)).into()
+}
 
+/// The first suspect of the larger side of a period, if one of the `later` periods shows it more clearly, and the smaller side
+/// has a serious cause of its own. Then the larger side is only worse because it contains that later period.
+fn diluted_suspect<'a>(
+    [low, high]: &[Traffic; 2],
+    causes: &'a [Vec<Cause<'_>>; 2],
+    later: &[[Vec<Cause<'_>>; 2]],
+) -> Option<&'a String> {
+    let larger = usize::from(high.traces.traces > low.traces.traces);
+    let (suspect, rival) = (causes[larger].first()?, causes[1 - larger].first()?);
+    let score = suspect.facts.score();
+
+    let mut others = later.iter().flatten().filter_map(|causes| causes.first());
+    let is_clearer_elsewhere = others.any(|other| other.service == suspect.service && other.facts.score() > score);
+    (is_clearer_elsewhere && rival.facts.score() >= SYMPTOM * score).then_some(&suspect.service)
+}
+
+/// The sides of a period that are worth a report. `known` collects the suspects of the periods so far: their incidents lie on one
+/// side of this period, and do not make it the worse one. Neither does that of the `diluted` suspect.
+fn bad_sides(
+    [low, high]: &[Traffic; 2],
+    mut causes: [Vec<Cause<'_>>; 2],
+    candidate: &Candidate,
+    diluted: Option<&String>,
+    known: &mut Vec<String>,
+) -> Vec<BadSide> {
     // Errors on both sides are two incidents. Without its own side, one of them would be diluted by the traffic around it.
     let sides = if candidate.has_failures && causes.iter().all(|causes| has_errors(causes)) {
         vec![true, false]
     } else {
-        let is_new = |cause: &Cause<'_>| !known.contains(&cause.service);
+        let is_new = |cause: &Cause<'_>| !known.contains(&cause.service) && diluted != Some(&cause.service);
         if causes.iter().any(|causes| causes.first().is_some_and(is_new)) {
             causes.iter_mut().for_each(|causes| causes.retain(is_new));
         }

@@ -72,6 +72,14 @@ pub(super) enum Change<'a> {
 }
 
 impl Change<'_> {
+    /// The service and the operation that messages wait for, if it is about such a wait.
+    pub(super) fn queue(&self) -> Option<[&str; 2]> {
+        match self {
+            Self::Timing(Place::Gap { service, operation, is_message: true, .. }, _) => Some([service, operation]),
+            _ => None,
+        }
+    }
+
     /// The name of the operation whose durations are compared.
     pub(super) fn timed_operation(&self) -> Option<&str> {
         match self {

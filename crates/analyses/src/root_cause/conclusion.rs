@@ -2,15 +2,18 @@
 //! warm-up not as an incident.
 
 use super::calls::Calls;
-use super::cause::{BlameShift, Cause, Passing, Trend};
+use super::cause::{BlameShift, Cause, Passing, Remark, Trend};
 use super::clue::{Change, Clue, Scope};
 use super::contrast::{Baseline, Contrast, Explained};
 use super::evidence::release::Release;
 use super::explain::attribution::{Attribution, Inquiry};
+use super::explain::backlog::{Backlog, Imbalance};
 use super::explain::course::Course;
 use super::explain::sightings::Sightings;
-use super::explain::{details, impact, incident};
+use super::explain::{details, footprint, impact, incident};
+use super::measures::timing::{End, Place};
 use super::rules::Rule;
+use super::segmentation::MIN_INCIDENT_NS;
 use super::significance::MIN_REQUESTS;
 use super::suspect::Reach;
 use super::{MAX_CAUSES, causes, finding, monotonic, score};
@@ -25,14 +28,13 @@ struct Told<'a> {
     cause: Cause<'a>,
     /// The service whose spans show it.
     seen_in: String,
-    has_fallen: bool,
 }
 
 /// What comes before the score in the order of causes; the first is the highest.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
 enum Standing {
     Likely,
-    /// It is over while errors last, it may be a warm-up while a slowdown lasts, or it was there before a severe incident began.
+    /// It is over while something else lasts, or it was there before a severe incident began.
     Superseded,
     Unlikely,
 }
@@ -75,6 +77,9 @@ impl<'a> Conclusion<'a> {
             if !is_ranked && self.covers(&cause) || !is_wanted(clue) || self.has_callee(known, &cause) {
                 continue;
             }
+            if self.has_backlog(known, clue) {
+                continue;
+            }
             cause.facts.reach = reach;
 
             let sightings = &Sightings::new(calls, clue, &is_now);
@@ -106,6 +111,11 @@ impl<'a> Conclusion<'a> {
             let seen_in = cause.service.clone();
             if let Some(Attribution::Other { service, shift }) = attribution {
                 cause.shift_blame(service, shift);
+            } else if let Some(backlog) = Backlog::new(&inquiry).filter(|_| cause.location.is_none()) {
+                blame_backlog(&mut cause, backlog);
+            }
+            if cause.is_likely() {
+                footprint::add(&mut cause, calls, sightings);
             }
             if let Some(release) = release.take().filter(|_| cause.is_likely() && cause.location.is_none()) {
                 blame_release(&mut cause, release);
@@ -120,15 +130,14 @@ impl<'a> Conclusion<'a> {
             }
             // If the ranked causes were all dismissed, an unranked one takes their place.
             if is_ranked || self.told.is_empty() {
-                let has_fallen = course.is_some_and(|course| incident::has_fallen(&cause.story, course));
-                self.tell_once(known, Told { cause, seen_in, has_fallen });
+                self.tell_once(known, Told { cause, seen_in });
             }
         }
 
         if contrast.baseline == Baseline::Reference && self.told.is_empty() && harmless.is_empty() {
             let mut outliers = causes::outliers(contrast, suspects);
             outliers.iter_mut().for_each(|cause| cause.describe_as(self.explained));
-            self.told.extend(outliers.map(|cause| Told { seen_in: cause.service.clone(), cause, has_fallen: false }));
+            self.told.extend(outliers.map(|cause| Told { seen_in: cause.service.clone(), cause }));
         }
     }
 
@@ -142,6 +151,13 @@ impl<'a> Conclusion<'a> {
         story.clue.scope != Scope::All
             && story.clue.callee(story.contrast.now).is_some_and(is_known)
             && Rule::KnownCallee.applies_to(story.clue.service)
+    }
+
+    /// The consumers that are left in a backlog differ from their peers and from their past, but are not its cause.
+    fn has_backlog(&self, known: usize, clue: &Clue<'_>) -> bool {
+        let mut backlogs =
+            self.told[..known].iter().filter(|told| told.cause.is_likely() && told.cause.story.backlog.is_some());
+        clue.scope != Scope::All && backlogs.any(|told| told.cause.change().queue() == clue.change.queue())
     }
 
     fn add_passing(&mut self, mut cause: Cause<'_>, passing: Passing) {
@@ -181,6 +197,13 @@ impl<'a> Conclusion<'a> {
 
     /// Takes the causes, in the order of their standing and then of their scores.
     fn ranked(&mut self) -> Vec<Cause<'a>> {
+        for at in 0..self.told.len() {
+            let is_explained = self.told.iter().any(|other| other.holds_up(&self.told[at]));
+            if is_explained && Rule::HeldUp.applies_to(&self.told[at].cause.service) {
+                self.told[at].cause.confidence = Confidence::Low;
+            }
+        }
+
         let standings: Vec<Standing> = self.told.iter().map(|told| self.standing(told)).collect();
         let mut all: Vec<(Standing, Told<'a>)> = standings.into_iter().zip(self.told.drain(..)).collect();
         let score = |told: &Told<'_>| told.cause.facts.rounded_score();
@@ -203,7 +226,8 @@ impl<'a> Conclusion<'a> {
             if !causes.is_empty() {
                 cause.confidence = cause.confidence.min(Confidence::Medium);
             }
-            if causes.len() < MAX_CAUSES && !causes.iter().any(|known| known.has_suspect_of(&cause)) {
+            let repeats = |known: &Cause<'_>| known.has_suspect_of(&cause) && !known.is_other_incident(&cause);
+            if causes.len() < MAX_CAUSES && !causes.iter().any(repeats) {
                 causes.push(cause);
             }
         }
@@ -212,7 +236,7 @@ impl<'a> Conclusion<'a> {
         if let Some(change) = self.most_severe {
             monotonic::keep_most_severe(&mut causes, change);
         }
-        analysis.findings.extend(causes.iter().filter_map(finding::finding).chain(self.passing));
+        analysis.findings.extend(finding::findings(&causes).into_iter().chain(self.passing));
         analysis.root_causes = finding::reported(&causes);
         analysis.affected = causes.first().and_then(|first| {
             Some(crate::outcome::AffectedTraces { impact: first.impact.clone()?, ids: first.affected.clone() })
@@ -248,11 +272,29 @@ impl Told<'_> {
         matches!(self.cause.change(), Change::Failures(_, [_, now]) if now.affected_requests < MIN_REQUESTS as u64)
     }
 
+    /// Whether the slowdown of a caller, direct or not, is a part of this incident: it comes and goes within it, or it only hits
+    /// some calls, as a wait for a worker or a connection does.
+    fn holds_up(&self, caller: &Self) -> bool {
+        let (own, other) = (&self.cause, &caller.cause);
+        let Some(shift) = other.change().shift().filter(|_| other.story.clue.is_timing()) else { return false };
+        let Some((onset, later_onset)) = own.onset_ns.zip(other.onset_ns) else { return false };
+
+        let is_within = onset <= later_onset.saturating_add(MIN_INCIDENT_NS)
+            && own
+                .end_ns()
+                .is_none_or(|end| other.end_ns().is_some_and(|later| later <= end.saturating_add(MIN_INCIDENT_NS)));
+        let is_symptom = other.story.clue.symptom_of.is_some_and(|of| of.service == own.service);
+        own.is_likely()
+            && own.service != other.service
+            && is_within
+            && (own.end_ns().is_some() || is_symptom && !shift.is_of_most_calls())
+            && own.story.contrast.downstream(other.story.clue.service).contains(&*own.service)
+    }
+
     /// Whether this is the present incident, and the other is not.
     fn supersedes(&self, other: &Self) -> bool {
         !self.is_over()
-            && (other.is_over() && self.is_error()
-                || other.has_fallen && self.slows_requests(MEDIUM_SLOWDOWN)
+            && (other.is_over() && self.cause.is_likely() && !self.is_rare()
                 || other.is_chronic() && self.slows_requests(HIGH_SLOWDOWN) && self.baseline() == Baseline::Period
                 || other.is_rare()
                     && !self.is_rare()
@@ -269,6 +311,10 @@ impl Told<'_> {
         let (known, other) = (&self.cause, &new.cause);
         if known.location.is_some() || other.location.is_some() {
             return known.host() == other.host() && known.instance == other.instance;
+        }
+
+        if known.service == other.service && known.is_other_incident(other) {
+            return false;
         }
 
         // What explains a queue says nothing about the errors of its service.
@@ -310,6 +356,35 @@ fn is_echo(clue: &Clue<'_>, course: Option<Course>, harmless: &[String]) -> bool
         _ => is_near,
     };
     is_echo && Rule::Echo.applies_to(clue.service)
+}
+
+/// Blames whoever has changed one of the numbers of a queue.
+fn blame_backlog(cause: &mut Cause<'_>, backlog: Backlog) {
+    let Change::Timing(place @ Place::Gap { .. }, _) = cause.story.clue.change else { return };
+    let [producer, consumer] = [End::Caller, End::Worker].map(|end| place.service(end));
+    let is_symptom = cause.story.clue.symptom_of.is_some_and(|of| of.service != consumer);
+
+    match backlog.imbalance() {
+        _ if cause.story.contrast.baseline == Baseline::Period && backlog.may_be_chance() => {
+            cause.confidence = Confidence::Low;
+        }
+        // The other end of the queue is a suspect of its own.
+        Some(_) if cause.service != *consumer => cause.confidence = Confidence::Low,
+        Some(Imbalance::SlowerJobs) if is_symptom => cause.confidence = Confidence::Low,
+        Some(Imbalance::MoreJobs) if producer != consumer => cause.shift_blame(producer.clone(), BlameShift::MoreJobs),
+        Some(Imbalance::FewerConsumers) => {
+            cause.instance = Some(backlog.consumers.lost.join(", ")).filter(|names| !names.is_empty());
+            cause.story.remarks.retain(|remark| !matches!(remark, Remark::ConcentratedOn { .. }));
+        }
+        _ => {}
+    }
+
+    let end_ns = cause.end_ns().unwrap_or(u64::MAX);
+    if let Some(onset_ns) = backlog.onset_ns().filter(|onset_ns| *onset_ns < end_ns) {
+        cause.story.remarks.retain(|remark| !matches!(remark, Remark::Grows));
+        cause.set_period(onset_ns..end_ns);
+    }
+    cause.story.backlog = Some(backlog);
 }
 
 /// Names the release that began with a cause. If it is that of a caller or callee, that service takes the blame.

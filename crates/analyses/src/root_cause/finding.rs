@@ -3,12 +3,13 @@
 use super::calls::parties::Column;
 use super::cause::{Cause, FailureCounts, Passing, Remark, Story};
 use super::clue::Change;
+use super::explain::backlog::Imbalance;
 use super::measures::point::Point;
 use super::measures::timing::Place;
 use super::sentence::{self, sentence};
 use super::share::Share;
 use super::shift::Shift;
-use crate::outcome::{Analysis, Evidence, Finding, RootCause, Severity, SpanRef};
+use crate::outcome::{Analysis, Evidence, Finding, Footprint, RootCause, Severity, SpanRef};
 use crate::registry::Entry;
 
 /// The rule of these findings.
@@ -44,10 +45,19 @@ pub(super) fn reported(causes: &[Cause<'_>]) -> Vec<RootCause> {
     causes.iter().zip(1..).map(|(cause, rank)| RootCause { rank, ..root_cause(cause) }).collect()
 }
 
-/// Nothing for an unlikely cause.
-pub(super) fn finding(cause: &Cause<'_>) -> Option<Finding> {
-    let since_ns = cause.onset_ns.filter(|_| cause.lasted_ns.is_none());
-    Some(Finding { severity: cause.severity()?, since_ns, ..of_cause(FINDING.id, cause, &sentence(cause)) })
+/// Those of the likely causes.
+pub(super) fn findings(causes: &[Cause<'_>]) -> Vec<Finding> {
+    let mut findings = Vec::new();
+    for (at, cause) in causes.iter().enumerate() {
+        let Some(severity) = cause.severity() else { continue };
+        let since_ns = cause.onset_ns.filter(|_| cause.lasted_ns.is_none());
+        let mut finding = Finding { severity, since_ns, ..of_cause(FINDING.id, cause, &sentence(cause)) };
+        if causes[..at].iter().any(|better| better.has_suspect_of(cause)) {
+            finding.fingerprint = root_cause(cause).fingerprint_of_operation();
+        }
+        findings.push(finding);
+    }
+    findings
 }
 
 /// A warm-up, or a brief slowdown.
@@ -91,6 +101,7 @@ fn root_cause(cause: &Cause<'_>) -> RootCause {
         }
     }
 
+    let callee = cause.story.clue.callee(cause.story.contrast.now).filter(|_| cause.story.clue.is_timing());
     RootCause {
         rank: 0,
         service: cause.service.clone(),
@@ -105,6 +116,8 @@ fn root_cause(cause: &Cause<'_>) -> RootCause {
         reason: sentence(cause),
         quotations: cause.quotations(),
         onset_ns: cause.onset_ns,
+        end_ns: cause.end_ns(),
+        footprint: Footprint { callee: callee.map(str::to_owned), ..cause.footprint.clone() },
         impact: cause.impact.clone(),
         waiting: cause.waiting.clone(),
         exemplars,
@@ -122,6 +135,11 @@ fn fault(story: &Story<'_>) -> &'static str {
         Change::MoreCalls(..) => "more-calls",
         Change::Sequential(..) => "sequential-calls",
         Change::Load(..) => "load",
+        Change::Timing(..) if let Some(imbalance) = story.imbalance() => match imbalance {
+            Imbalance::MoreJobs => "load",
+            Imbalance::SlowerJobs => "cpu",
+            Imbalance::FewerConsumers => "unavailable",
+        },
         Change::Timing(..) if story.work.is_some() => RootCause::MORE_WORK,
         Change::Timing(..) if story.is_recorded && story.is_network => "network",
         Change::Timing(..) if story.rates.is_some() => "load",
@@ -181,6 +199,11 @@ fn numbers(cause: &Cause<'_>) -> Vec<Evidence> {
 
     all.extend(story.work.map(|work| evidence("amount", work.means, work.attribute)));
     all.extend(story.rates.map(|rates| evidence("rate", rates, "calls/s")));
+    if let Some(backlog) = &story.backlog {
+        all.extend(backlog.arrivals.map(|arrivals| evidence("job-rate", arrivals.per_second, "jobs/s")));
+        all.push(evidence("job-time", backlog.job_ms, "ms"));
+        all.push(evidence("consumers", backlog.consumers.counts.map(|count| count as f64), "instances"));
+    }
     all.extend(cause.lasted_ns.map(|ns| single(RootCause::LASTED, ns as f64 / 1e9, "s")));
     all.extend(story.remarks.iter().filter_map(|remark| match remark {
         Remark::Outliers(calls) => Some(single(RootCause::OUTLIERS, *calls as f64, "calls")),

@@ -31,12 +31,12 @@ rules! {
     PooledPlaces = "pooled-places": "The places of a service prove together what none proves alone.",
     Chore = "chore": "A call that is a whole trace matters only by what it could add to a request.",
     Fluctuation = "fluctuation": "The worst period of any recording could look like this.",
+    ChanceWait = "chance-wait": "Jobs wait whenever their consumers are busy, without any backlog.",
     WrongStatement = "wrong-statement": "A statement that has never worked is the fault of its caller.",
     Departure = "departure": "A user who cancels is no fault, nor is a stream that ends at its deadline.",
     Impatience = "impatience": "A timeout on a callee that is as fast as ever is the fault of its caller.",
 
     // Symptoms.
-    RetryPauses = "retry-pauses": "A caller is slower by the pauses between its attempts.",
     MissedResponses = "missed-responses": "A caller without client spans fails where it misses a service that is down.",
     SlowCallee = "slow-callee": "A service is slow while its callee is.",
     QueueBehindCallee = "queue-behind-callee": "Work queues in front of a service whose workers wait for a callee.",
@@ -72,6 +72,7 @@ rules! {
     KnownCallee = "known-callee": "An instance only differs in its calls to a known cause.",
     SameQueue = "same-queue": "A queue has been explained already.",
     SameErrors = "same-errors": "Another comparison blames the other end of the same failing calls.",
+    HeldUp = "held-up": "A caller is slow only during the incident of a service that it waits for.",
     Superseded = "superseded": "What is over, rare, or was always there ranks below the present incident.",
 }
 

@@ -244,6 +244,11 @@ impl Samples {
         crate::statistics::quantiles(&mut durations, [q])[0]
     }
 
+    /// The median duration of the whole spans, of which the place may be only a part.
+    pub(super) fn median_span_ms(&self) -> f64 {
+        super::shift::quantile_ms(self.kept().iter().map(|request| request.whole_ns).collect(), 0.5)
+    }
+
     /// The key up to which a trimmed sample has all requests.
     pub(super) fn complete_up_to(&self) -> u64 {
         let last = self.limit.unwrap_or(MAX_REQUESTS) - 1;

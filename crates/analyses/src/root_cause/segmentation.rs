@@ -8,7 +8,10 @@ use super::census::Moments;
 use super::significance::MIN_REQUESTS;
 use crate::change::{CRITICAL_SLOWDOWN, severity_of_failures};
 use crate::outcome::Severity;
+use std::ops::Range;
 
+/// Shorter stretches are bursts, which all traffic has.
+pub(super) const MIN_INCIDENT_NS: u64 = 1_000_000_000;
 /// How often levels and stretches are estimated.
 const ROUNDS: usize = 3;
 const MIN_COARSE_BLOCKS: usize = 64;
@@ -34,14 +37,49 @@ pub(super) struct Threshold {
 
 /// Divides the series of one timeline.
 pub(super) struct Segmenter {
-    pub blocks: usize,
-    /// The least number of blocks in a stretch.
-    pub min_length: usize,
-    /// The number of blocks within which requests may share their fate.
-    pub burst_length: usize,
+    blocks: usize,
+    /// When each block begins, and when the last one ends.
+    times: Vec<u64>,
+    /// The least number of blocks in a stretch, however long they last.
+    min_length: usize,
+    /// By the end of a stretch: the last block with which it can begin, if any.
+    latest_starts: Vec<Option<usize>>,
+    /// The runs of blocks within which requests may share their fate.
+    bursts: Vec<Range<usize>>,
 }
 
 impl Segmenter {
+    /// A stretch lasts at least [`MIN_INCIDENT_NS`], or has a quarter of the blocks. That is measured by the clock, since clients
+    /// that wait for their responses send few requests while a system is slow.
+    pub(super) fn new(times: Vec<u64>, min_length: usize) -> Self {
+        let blocks = times.len() - 1;
+        let has_clock = times[0] < times[blocks];
+        let lasts = |from: usize, to: usize| {
+            !has_clock || times[to] - times[from] >= MIN_INCIDENT_NS || to - from >= (blocks / 4).max(1)
+        };
+
+        let (mut latest_starts, mut starts) = (Vec::new(), 0);
+        for end in 0..=blocks {
+            while starts + min_length <= end && lasts(starts, end) {
+                starts += 1;
+            }
+            latest_starts.push(starts.checked_sub(1));
+        }
+
+        let (mut bursts, mut start) = (Vec::new(), 0);
+        for end in 1..=blocks {
+            if end == blocks || lasts(start, end) {
+                bursts.push(start..end);
+                start = end;
+            }
+        }
+        Self { blocks, times, min_length, latest_starts, bursts }
+    }
+
+    fn is_long_enough(&self, stretch: Range<usize>) -> bool {
+        Some(stretch.start) <= self.latest_starts[stretch.end]
+    }
+
     /// Nothing if the logarithm of the likelihood ratio of two levels to one, less the cost of the changes, is below
     /// the threshold. The series must be [testable](super::census::Series::is_testable). O(blocks).
     pub(super) fn divide(
@@ -67,20 +105,19 @@ impl Segmenter {
     /// The levels of a series that may have two, from blocks that are so wide that each has a few of its values. O(values).
     pub(super) fn screen(&self, series: &[(u32, Moments)], is_share: bool, threshold: Threshold) -> Option<[f64; 2]> {
         let width = (self.blocks / (Moments::total(series).count as usize / 3).max(MIN_COARSE_BLOCKS)).max(1);
-        let [blocks, min_length, burst_length] =
-            [self.blocks, self.min_length, self.burst_length].map(|length| length.div_ceil(width));
+        let times = self.times[..self.blocks].iter().step_by(width).chain(self.times.last()).copied().collect();
         let coarse: Vec<_> = series.iter().map(|(block, sums)| (block / width as u32, *sums)).collect();
         // Wide blocks blur the ends of a stretch.
         let threshold = Threshold { min_evidence: 0.75 * threshold.min_evidence, ..threshold };
-        Some(Self { blocks, min_length, burst_length }.divide(&coarse, is_share, threshold)?.levels)
+        Some(Self::new(times, self.min_length.div_ceil(width)).divide(&coarse, is_share, threshold)?.levels)
     }
 
     /// How many requests say as much as an independent one (Kish, 1965). Those that come together often share their fate, as in a
     /// pause of the garbage collector or a stampede on a cache. Then neighboring bursts differ by more than single requests suggest
     /// (the variance of Allan, 1966), while an incident that lasts only adds a difference at each of its ends.
     fn design_effect(&self, blocks: &[Moments], all: Moments) -> f64 {
-        let sum = |burst: &[Moments]| burst.iter().sum::<Moments>();
-        let bursts: Vec<Moments> = blocks.chunks(self.burst_length).map(sum).filter(|sums| sums.count > 0.0).collect();
+        let sum = |burst: &Range<usize>| blocks[burst.clone()].iter().sum::<Moments>();
+        let bursts: Vec<Moments> = self.bursts.iter().map(sum).filter(|sums| sums.count > 0.0).collect();
         let squared =
             |two: &[Moments]| (two[0].mean() - two[1].mean()).powi(2) / (1.0 / two[0].count + 1.0 / two[1].count);
         let between = bursts.windows(2).map(squared).sum::<f64>() / (bursts.len() - 1).max(1) as f64;
@@ -127,11 +164,13 @@ impl Segmenter {
     fn scan(&self, blocks: &[Moments], all: Moments, is_share: bool) -> impl Iterator<Item = Levels> {
         let mut until = vec![Moments::default()];
         blocks.iter().for_each(|sums| until.push(until[until.len() - 1].plus(*sums)));
-        let lengths = std::iter::successors(Some(self.min_length), |length| Some(length + length.div_ceil(2)));
+        let shortest = self.latest_starts.iter().zip(0..).filter_map(|(start, end)| Some(end - (*start)?)).min();
+        let lengths = std::iter::successors(shortest, |length: &usize| Some(length + length.div_ceil(2)));
         let (mean, mut extremes) = (all.mean(), [None::<(f64, Moments)>; 2]);
-        for length in lengths.take_while(|length| length + self.min_length <= self.blocks) {
+        for length in lengths.take_while(|length| length + shortest.unwrap_or(0) <= self.blocks) {
             let (last, step) = (self.blocks - length, length.div_ceil(4));
-            for from in (0..last + step).step_by(step).map(|from| from.min(last)) {
+            let starts = (0..last + step).step_by(step).map(|from| from.min(last));
+            for from in starts.filter(|from| self.is_long_enough(*from..from + length)) {
                 let window = until[from + length].minus(until[from]);
                 let (rest, excess) = (all.count - window.count, window.sum - mean * window.count);
                 // In proportion to the squared deviations that the window explains.
@@ -155,14 +194,25 @@ impl Segmenter {
         let mut best = vec![[(f64::NEG_INFINITY, 0); 2]; self.blocks + 1];
         let cost = self.cost_of_change();
         best[0] = [(cost, 0); 2];
-        for end in self.min_length..=self.blocks {
+        for end in 1..=self.blocks {
+            let Some(latest) = self.latest_starts[end] else { continue };
+            // Stretches with an earlier start were long enough before, and are continued.
+            let first_new = self.latest_starts[end - 1].map_or(0, |start| start + 1);
+
             for level in 0..2 {
-                let (start, gain) = (end - self.min_length, |from: usize| level as f64 * (until[end] - until[from]));
-                let begun = (best[start][1 - level].0 - cost + gain(start), start);
-                let continued = (best[end - 1][level].0 + gain(end - 1), best[end - 1][level].1);
-                best[end][level] = if end > self.min_length && continued.0 >= begun.0 { continued } else { begun };
+                let gain = |from: usize| level as f64 * (until[end] - until[from]);
+                if first_new > 0 {
+                    best[end][level] = (best[end - 1][level].0 + gain(end - 1), best[end - 1][level].1);
+                }
+                for start in first_new..=latest {
+                    let begun = best[start][1 - level].0 - cost + gain(start);
+                    if begun > best[end][level].0 {
+                        best[end][level] = (begun, start);
+                    }
+                }
             }
         }
+
         let (mut is_high, mut end) = (vec![false; self.blocks], self.blocks);
         let mut level = usize::from(best[end][1].0 > best[end][0].0);
         while end > 0 {
@@ -239,23 +289,41 @@ mod tests {
     use super::*;
     use crate::statistics::mixed;
 
+    fn segmenter(min_length: usize, blocks_per_second: u64) -> Segmenter {
+        Segmenter::new((0..=2000).map(|block| block * MIN_INCIDENT_NS / blocks_per_second).collect(), min_length)
+    }
+
+    #[test]
+    fn a_few_requests_are_a_stretch_if_they_take_long() {
+        let is_slow = |block: u32| (1000..1040).contains(&block);
+        let found_with = |slow_ms: u64| {
+            let mut times = vec![0];
+            for block in 0..2000 {
+                times.push(times[block as usize] + 1_000_000 * if is_slow(block) { slow_ms } else { 4 });
+            }
+            let odds: Vec<f64> = (0..2000).map(|block| if is_slow(block) { 5.0 } else { -5.0 }).collect();
+            Segmenter::new(times, 30).most_likely(&odds)
+        };
+        assert_eq!(found_with(400), (0..2000).map(is_slow).collect::<Vec<_>>());
+        assert!(!found_with(4).contains(&true));
+    }
+
     fn found(seed: u64, is_slow: impl Fn(u32) -> bool) -> Option<Vec<bool>> {
         let noise = |block: u32| (mixed(seed << 32 | u64::from(block)) % 100) as f64 / 100.0;
         let series = (0..2000).map(|block| (block, Moments::of(noise(block) + if is_slow(block) { 2.0 } else { 0.0 })));
-        Segmenter { blocks: 2000, min_length: 10, burst_length: 1 }
+        segmenter(10, 1)
             .divide(&series.collect::<Vec<_>>(), false, Threshold { min_evidence: 5.0, is_independent: false })
             .map(|found| found.is_high)
     }
 
     #[test]
     fn requests_that_come_together_and_share_their_fate_count_as_one() {
-        let alarms = |burst_length: usize| {
+        let alarms = |burst_length: u64| {
             let is_found = |seed: &u64| {
                 let is_slow = |block: u32| mixed(seed << 32 | u64::from(block / 10)).is_multiple_of(4);
                 let series = (0..2000).map(|block| (block, Moments::of(f64::from(u8::from(is_slow(block))))));
                 let threshold = Threshold { min_evidence: 5.0, is_independent: false };
-                let segmenter = Segmenter { blocks: 2000, min_length: 100, burst_length };
-                segmenter.divide(&series.collect::<Vec<_>>(), false, threshold).is_some()
+                segmenter(100, burst_length).divide(&series.collect::<Vec<_>>(), false, threshold).is_some()
             };
             (0..20).filter(is_found).count()
         };

@@ -6,6 +6,7 @@ use super::cause::{BlameShift, Cause, Passing, Remark, Scarce, Story, Trend};
 use super::clue::{Change, Scope};
 use super::contrast::{Baseline, Explained};
 use super::evidence::work::MoreWork;
+use super::explain::backlog::{Arrivals, Backlog, Imbalance};
 use super::explain::quoted;
 use super::measures::point::Point;
 use super::measures::runs::Overlap;
@@ -13,7 +14,7 @@ use super::measures::timing::Place;
 use super::share::Share;
 use super::shift::Shift;
 use crate::calls::Operation;
-use crate::units::show_duration;
+use crate::units::{counted, show_duration};
 
 /// What has changed, with the suspect as its subject.
 pub(super) fn sentence(cause: &Cause<'_>) -> String {
@@ -28,6 +29,10 @@ pub(super) fn sentence(cause: &Cause<'_>) -> String {
             listed(&Vec::from_iter(location.residents.iter().map(String::as_str)))
         )
     });
+    let over = cause.lasted_ns.map(|ns| {
+        let like = if cause.resembles_warm_up { " from the start, like a warm-up," } else { "" };
+        format!("; this lasted {}{like} and is over", show_duration(ns))
+    });
     let second = cause.second.as_ref().map(|second| format!("; also, {}", told(second)));
     let version = cause.version.as_ref().map(|version| format!("; it began with version {}", quoted(version)));
 
@@ -40,7 +45,7 @@ pub(super) fn sentence(cause: &Cause<'_>) -> String {
         };
         format!("; {}, {}", if is_same_place { "in another comparison" } else { "also" }, sentence(graver))
     });
-    shifts.chain(location).chain([told(story)]).chain(second).chain(version).chain(graver).collect()
+    shifts.chain(location).chain([told(story)]).chain(over).chain(second).chain(version).chain(graver).collect()
 }
 
 pub(super) fn passing(cause: &Cause<'_>, passing: Passing) -> String {
@@ -61,6 +66,7 @@ fn blame(shift: &BlameShift, story: &Story<'_>) -> String {
         }
         BlameShift::UnknownPath => format!("it asks {seen_in} for a path that has no route there"),
         BlameShift::InvalidRequests => format!("{seen_in} rejects its requests as invalid"),
+        BlameShift::MoreJobs => format!("it sends more jobs than {seen_in} completes"),
         BlameShift::DelayInBetween => format!("time is lost there although {seen_in} behind it is not slower"),
         BlameShift::FailureInBetween => format!("it returns errors although {seen_in} behind it succeeds"),
         BlameShift::Holds { scarce, owner, call, longest_ns, usual_ns } => {
@@ -82,7 +88,27 @@ fn told(story: &Story<'_>) -> String {
         let digits = (1.0 - before.log10().floor()).max(0.0) as usize;
         format!(", at {now:.digits$} calls per second instead of {before:.digits$}")
     });
-    [change(story)].into_iter().chain(rates).chain(story.remarks.iter().map(remark)).collect()
+    let lost = story.backlog.as_ref().filter(|_| story.imbalance() == Some(Imbalance::FewerConsumers));
+    let lost = lost.map(|backlog| match backlog.consumers.lost.len() {
+        0 => "it has fewer consumers, and ".to_owned(),
+        1 => "it takes no jobs, and ".to_owned(),
+        _ => "they take no jobs, and ".to_owned(),
+    });
+
+    let remarks = story.remarks.iter().map(remark).chain(story.backlog.as_ref().map(queue));
+    lost.into_iter().chain([change(story)]).chain(rates).chain(remarks).collect()
+}
+
+/// The three numbers that decide whether a queue grows.
+fn queue(Backlog { arrivals, job_ms, consumers, .. }: &Backlog) -> String {
+    let arrivals = arrivals.map_or_default(|Arrivals { per_second: [usual, now], .. }| {
+        let digits = (1.0 - usual.log10().floor()).max(0.0) as usize;
+        format!("{now:.digits$} jobs arrive per second (normally {usual:.digits$}), ")
+    });
+    let [usual_time, time] = job_ms.map(|ms| show_duration((ms * 1e6).round() as u64));
+    let [usual_consumers, consumers] = consumers.counts;
+    let consumers = counted(consumers as u64, "consumer");
+    format!("; {arrivals}a job takes {time} (normally {usual_time}), with {consumers} (normally {usual_consumers})")
 }
 
 fn change(story: &Story<'_>) -> String {
@@ -263,10 +289,6 @@ fn remark(remark: &Remark) -> String {
             format!("; {calls} calls are far slower than any normal one, but so few may be chance")
         }
         Remark::Grows => "; it grows steadily from the start".to_owned(),
-        Remark::Over { ns, resembles_warm_up } => {
-            let like = if *resembles_warm_up { " from the start, like a warm-up," } else { "" };
-            format!("; this lasted {}{like} and is over", show_duration(*ns))
-        }
     }
 }
 

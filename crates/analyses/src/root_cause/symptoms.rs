@@ -84,8 +84,7 @@ pub(super) fn explain<'a>(
 impl<'a> Scene<'a, '_> {
     fn cause_of(&self, clue: &Clue<'a>) -> Option<SymptomOf<'a>> {
         let by = |rule: Rule, cause| rule.finds(clue.service, cause);
-        let certain = by(Rule::RetryPauses, self.pauses_between_attempts(clue))
-            .or_else(|| by(Rule::MissedResponses, self.misses_responses(clue)));
+        let certain = by(Rule::MissedResponses, self.misses_responses(clue));
         let likely = || {
             by(Rule::SlowCallee, self.waits_for_slow_callee(clue))
                 .or_else(|| by(Rule::QueueBehindCallee, self.queues_behind_callee(clue)))
@@ -112,15 +111,6 @@ impl<'a> Scene<'a, '_> {
     fn fails_late(&self, clue: &Clue<'a>) -> bool {
         let (Change::Failures(of, _), Some(failing)) = (&clue.change, self.failing(clue)) else { return false };
         self.contrast.fails_late(of, failing)
-    }
-
-    /// A caller is slower by the time between its attempts.
-    fn pauses_between_attempts(&self, clue: &Clue<'a>) -> Option<&'a str> {
-        let Change::Timing(Place::Own { service, .. }, shift) = &clue.change else { return None };
-        let mut callees = self.failing_callees(service);
-        callees
-            .find(|(_, failing)| 2.0 * failing.retry_ms_per_request() >= shift.added_ms)
-            .map(|(cause, _)| cause.service)
     }
 
     /// A caller without client spans fails, or stops early, where it misses the responses of a service that others can't reach.

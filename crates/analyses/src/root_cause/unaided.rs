@@ -12,6 +12,7 @@ use super::conclusion::Conclusion;
 use super::contrast::{Baseline, Contrast};
 use super::evidence::release;
 use super::suspect::Reach;
+use crate::change::MIN_RISE;
 use crate::outcome::Analysis;
 use serde::{Deserialize, Serialize};
 
@@ -29,7 +30,7 @@ pub(super) struct Search {
 }
 
 fn period(incident: Option<&Compared>) -> Option<Period> {
-    if let Sides::Period(period) = &incident?.sides { Some(period.clone()) } else { None }
+    incident?.sides.period().cloned()
 }
 
 fn bad_share([good, bad]: [f64; 2]) -> f64 {
@@ -80,6 +81,11 @@ pub(super) fn add_causes(search: &Search, calls: &Calls<'_>, census: &Census<'_>
         let (contrast, is_now) = (Contrast { normal, now, baseline }, sides.of_traces(census));
         let is_wanted = |clue: &Clue<'_>| match (sides, &clue.change) {
             (Sides::Masked, Change::Failures(_, [before, now])) => before.plus(*now).value() >= MIN_MASKED_FAILURES,
+            // The rare errors of many operations add up to some failed requests, but none of them is a cause.
+            (Sides::Failed { .. }, Change::Failures(_, [before, now])) => {
+                let requests = (normal.traces.traces + contrast.now.traces.traces) as f64;
+                before.plus(*now).value() >= MIN_RISE || now.affected_requests as f64 >= MIN_BAD_SHARE * requests
+            }
             _ => true,
         };
         let release = release::find(normal, now).filter(|_| baseline == Baseline::Period);

@@ -9,6 +9,7 @@ use causet_analyses::root_cause;
 use causet_report::outcome::{
     Analysis, Coverage, Finding, Judge, OmissionEffect, RemarkKind, Report, ServerAccount, Unknown,
 };
+use causet_traces::store::Watermark;
 
 /// What the traces are compared with. The default is nothing.
 #[derive(Clone, Copy, Default)]
@@ -118,7 +119,13 @@ impl Survey {
         };
         if policy.finds_causes {
             outages.iter().for_each(|outage| outage.rank_in(&mut report.analysis));
+            report.analysis.put_current_cause_first();
         }
+
+        let reported = outages.iter().filter(|outage| outage.is_reported_in(&report.analysis));
+        let periods = reported.flat_map(Outage::periods).collect();
+        report.analysis.list_incidents(periods);
+        report.analysis.watermark_ns = self.tallies.ragged_end().map(Watermark::ns);
     }
 }
 

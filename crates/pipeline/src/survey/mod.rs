@@ -183,7 +183,9 @@ fn tallies(store: &SpanStore, graph: &CausalOutline, policy: &Policy<'_>, stop: 
     match policy.purpose {
         Purpose::Diff => Tallies::of_servers(store, graph.family(), settings, is_whole, stop),
         Purpose::Analyze | Purpose::Gate => {
-            Tallies::new(&View::until(store, graph, settings, stop).of_all_traces(is_whole), settings)
+            let view = View::until(store, graph, settings, stop).of_all_traces(is_whole);
+            // A verdict must not depend on a guess about whether the system is still running.
+            Tallies::new(&if policy.purpose == Purpose::Gate { view.of_finished_traces() } else { view }, settings)
         }
     }
 }

@@ -68,6 +68,8 @@ impl SelectionContrast {
         let has_onset = analysis.root_causes.first().is_some_and(|cause| cause.onset_ns.is_some());
         let keeps_own = has_cause(analysis) && (has_onset || !self.is_by_symptom);
         if !has_reference && has_cause(&self.causes) && !keeps_own {
+            // A difference between traces is no incident.
+            analysis.incidents.clear();
             analysis.root_causes = self.causes.root_causes;
             analysis.affected = self.causes.affected;
             analysis.compared = self.causes.compared;

@@ -15,7 +15,7 @@ use causet_checkers::order::Sort;
 use std::collections::{BTreeMap, BTreeSet};
 
 /// Maximum number of root causes.
-const SUSPECTS: usize = 3;
+pub(super) const SUSPECTS: usize = 5;
 /// Maximum number of measures of a cause.
 const MEASURES: usize = 3;
 /// Number of cards that begin unfolded.
@@ -218,7 +218,10 @@ pub(super) fn causes(out: &mut String, report: &Report, is_headline: bool, links
             prose(reason)
         );
         let shared = root_causes::shared(report, Some(cause)).filter(|_| at == 0);
-        shared.into_iter().chain(root_causes::effects(cause)).for_each(|effect| put!(out, "<p>{}</p>", prose(&effect)));
+        shared
+            .into_iter()
+            .chain(root_causes::effects(report, cause))
+            .for_each(|effect| put!(out, "<p>{}</p>", prose(&effect)));
         let bars: String = measures(cause).iter().filter_map(|number| versus(number, &cause.service, report)).collect();
         put!(out, "<dl class=\"versus\">{bars}</dl>");
         links.examples(out, &cause.exemplars);

@@ -18,6 +18,7 @@ mod diff;
 mod exceptions;
 mod form;
 mod frame;
+mod incidents;
 mod lanes;
 mod levels;
 #[doc(hidden)]

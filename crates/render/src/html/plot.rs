@@ -1,6 +1,7 @@
-//! The chart of traces, failures and durations over time.
+//! The chart of incidents, traces, failures and durations over time.
 
-use super::chart::{Series, chart};
+use super::chart::{Series, chart_below};
+use super::incidents;
 use crate::course::{DAY_NS, onset, rows, timeline};
 use crate::numbers::{clock, duration, moment};
 use crate::outcome::Report;
@@ -16,7 +17,9 @@ pub(super) fn page(out: &mut String, report: &Report) {
     let end = timeline.start_ns + length;
     let label = if length < DAY_NS { clock } else { moment };
     let ticks = [timeline.start_ns, timeline.start_ns + length / 2, end].map(label);
-    out.push_str(&chart("traces over time", &series.collect::<Vec<_>>(), &ticks, onset.map(|(_, at)| at)));
+    let lanes = incidents::lanes(report, &(timeline.start_ns..end));
+    let mark = onset.map(|(_, at)| at);
+    out.push_str(&chart_below(&lanes, "traces over time", &series.collect::<Vec<_>>(), &ticks, mark));
     let since = onset.map_or_else(String::new, |(since, _)| format!("; the problem began at {}", moment(since)));
     put!(
         out,
@@ -25,4 +28,5 @@ pub(super) fn page(out: &mut String, report: &Report) {
         moment(end),
         duration(timeline.step_ns)
     );
+    incidents::captions(out, report);
 }

@@ -124,6 +124,7 @@ fn analysis(out: &mut String, report: &Report, summary: &Summary, look: &Look) {
     }
 
     root_causes::not_searched(out, report, look);
+    root_causes::ragged_end(out, report, look);
     if report.results.is_empty() && report.diff.is_none() {
         headline::warnings(report).for_each(|warning| put!(out, "{ODD}warning: {warning}{ODD:#}"));
     }

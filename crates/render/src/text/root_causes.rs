@@ -6,7 +6,7 @@ use crate::changes::what;
 use crate::columns::{truncated, wrapped};
 use crate::grouping::stated_faults;
 use crate::numbers::{clock, count, counted, moment};
-use crate::opening::{Claim, name, service};
+use crate::opening::{Claim, harm, name, service, when};
 use crate::outcome::{
     Analysis, Changes, Comparison, Confidence, Finding, Impact, Report, RootCause, ServerFault, Severity, TimeWindow,
     TraceGroup,
@@ -22,17 +22,21 @@ const NEW: f64 = 0.5;
 const FEW_TRACES: u64 = 60;
 const HINT: &str = "use --reference to compare with normal operation";
 
-/// The most likely cause and the reason, or a line that nothing changed; empty if nothing was compared.
+/// An entry for each incident, the current one first, or a line that nothing changed; empty if nothing was compared.
 pub(crate) fn text(out: &mut String, report: &Report, look: &Look) {
     let analysis = &report.analysis;
-    for Claim { subject, rest } in analysis.outages().map(Claim::of_outage) {
-        headline(out, (BAD, &subject), &rest, look);
-    }
     let is_told = |first: &RootCause| first.confidence == Confidence::Low || is_outage(analysis, first);
     if analysis.outages().next().is_some() && analysis.root_causes.first().is_none_or(is_told) {
+        outages(out, analysis.outages(), look);
         faulty_servers(out, report, look);
         return below_faults(out, report, look);
     }
+
+    let is_of_first_incident = |outage: &&Finding| {
+        analysis.incidents.first().is_none_or(|first| first.symptoms.findings.contains(&outage.fingerprint))
+    };
+    let (leading_outages, other_outages): (Vec<_>, Vec<_>) = analysis.outages().partition(is_of_first_incident);
+    outages(out, leading_outages, look);
 
     // The report opens with the cause, which is not always the fault of a server.
     let is_other_cause = |first: &RootCause| first.confidence > Confidence::Low && analysis.fault_of(first).is_none();
@@ -43,6 +47,7 @@ pub(crate) fn text(out: &mut String, report: &Report, look: &Look) {
     if !analysis.server_faults().is_empty()
         && analysis.root_causes.first().is_none_or(|first| analysis.fault_of(first).is_some())
     {
+        outages(out, other_outages, look);
         return below_faults(out, report, look);
     }
 
@@ -79,16 +84,10 @@ pub(crate) fn text(out: &mut String, report: &Report, look: &Look) {
         None => put!(out, "{GOOD}✓{GOOD:#} no significant worsening of latency, errors or calls"),
     }
     let is_shown = |other: &&RootCause| other.confidence > Confidence::Low || other.score >= RIVAL * causes[0].score;
-    for other in causes.iter().skip(1).filter(is_shown) {
-        let likely = match other.confidence {
-            _ if other.score >= causes[0].score => "as likely",
-            Confidence::Low => "unlikely",
-            Confidence::Medium | Confidence::High => "possible",
-        };
-        let line = format!("{}. {} ({likely}): {}", other.rank, name(other), other.reason);
-        let line = if look.height.is_some() { truncated(&line, look.width) } else { line };
-        put!(out, "{line}");
+    for other in causes.iter().skip(1).filter(is_shown).filter(|other| !is_outage(analysis, other)) {
+        further_suspect(out, report, other, look);
     }
+    outages(out, other_outages, look);
     if has_other_cause {
         faulty_servers(out, report, look);
     }
@@ -115,6 +114,31 @@ pub(crate) fn text(out: &mut String, report: &Report, look: &Look) {
         put!(out, "{DIM}{line}{DIM:#}");
     }
     put!(out);
+}
+
+fn outages<'a>(out: &mut String, findings: impl IntoIterator<Item = &'a Finding>, look: &Look) {
+    for Claim { subject, rest } in findings.into_iter().map(Claim::of_outage) {
+        headline(out, (BAD, &subject), &rest, look);
+    }
+}
+
+/// A suspect after the first, with its incidents if it is likely.
+fn further_suspect(out: &mut String, report: &Report, cause: &RootCause, look: &Look) {
+    let standing = match cause.confidence {
+        Confidence::Medium | Confidence::High if cause.end_ns.is_some() => "possible, over",
+        _ if cause.score >= report.analysis.root_causes[0].score => "as likely",
+        Confidence::Low => "unlikely",
+        Confidence::Medium | Confidence::High => "possible",
+    };
+    let line = format!("{}. {} ({standing}): {}", cause.rank, name(cause), cause.reason);
+    put!(out, "{}", truncated(&line, width(look)));
+
+    for incident in report.analysis.incidents_of(cause).filter(|_| look.verbosity >= 0) {
+        if let Some(harm) = harm(incident) {
+            let line = format!("{harm}{}", when(report, incident.start_ns, incident.end_ns));
+            put!(out, "  {}", truncated(&line, width(look).saturating_sub(2)));
+        }
+    }
 }
 
 /// Whether the causes compare a selection with the other traces, rather than one period with another.
@@ -181,6 +205,16 @@ fn below_faults(out: &mut String, report: &Report, look: &Look) {
         put!(out, "{DIM}look closer:{DIM:#} {command}");
     }
     put!(out);
+}
+
+/// A line that says from when on missing spans were not judged.
+pub(super) fn ragged_end(out: &mut String, report: &Report, look: &Look) {
+    let Some(watermark) = report.analysis.watermark_ns.filter(|_| look.verbosity >= 0) else { return };
+    let line =
+        format!("spans that are missing after {} were not judged: they may not be exported yet", clock(watermark));
+    for line in wrapped(&line, width(look)) {
+        put!(out, "{DIM}{line}{DIM:#}");
+    }
 }
 
 /// A line that says why no cause was searched for.
@@ -298,7 +332,7 @@ fn suspect(out: &mut String, report: &Report, cause: &RootCause, look: &Look) {
     let style = if cause.confidence == Confidence::High { BAD } else { ODD };
     let Claim { subject, rest } = Claim::of_cause(report, cause);
     headline(out, (style, &subject), &rest, look);
-    for line in shared(report, Some(cause)).into_iter().chain(effects(cause)) {
+    for line in shared(report, Some(cause)).into_iter().chain(effects(report, cause)) {
         put!(out, "  {}", if look.height.is_some() { truncated(&line, look.width - 2) } else { line });
     }
     if let Some(command) = closer(report).filter(|_| look.verbosity >= 0) {
@@ -313,12 +347,22 @@ pub(crate) fn closer(report: &Report) -> Option<&String> {
     report.next.iter().find(|command| command.ends_with(&example.trace_id))
 }
 
-/// The traces that a suspect explains, and the services that wait for it, as sentences.
-pub(crate) fn effects(cause: &RootCause) -> impl Iterator<Item = String> {
+/// The requests that a suspect has harmed, the services that wait for it, and its earlier incidents, as sentences.
+pub(crate) fn effects(report: &Report, cause: &RootCause) -> Vec<String> {
+    let mut incidents = report.analysis.incidents_of(cause);
+    let harmed = incidents.next().and_then(harm);
     let slow = cause.impact.as_ref().is_none_or(|impact| !impact.failed);
-    [cause.impact.as_ref().map(|impact| explained(impact, cause)), waiting(&cause.waiting, slow, service(cause))]
-        .into_iter()
-        .flatten()
+
+    let mut sentences = Vec::from_iter(cause.impact.as_ref().map(|impact| explained(impact, cause)).or(harmed));
+    sentences.extend(waiting(&cause.waiting, slow, service(cause)));
+    for earlier in incidents {
+        let harmed = harm(earlier).map_or_default(|harm| format!(": {harm}"));
+        sentences.push(format!(
+            "another incident with this cause is over{}{harmed}",
+            when(report, earlier.start_ns, earlier.end_ns)
+        ));
+    }
+    sentences
 }
 
 fn explained(impact: &Impact, cause: &RootCause) -> String {

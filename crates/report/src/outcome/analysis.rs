@@ -3,8 +3,8 @@
 use super::change::{Distinction, Timeline, TraceGroup};
 use super::waterfall::PathStep;
 use super::{
-    Changes, Comparison, Confidence, Coverage, Evidence, Finding, Judge, RootCause, ServerAccount, ServerFault,
-    SpanRef, Waterfall,
+    Changes, Comparison, Confidence, Coverage, Evidence, Finding, Incident, Judge, RootCause, ServerAccount,
+    ServerFault, SpanRef, Waterfall,
 };
 use schemars::JsonSchema;
 use serde::{Deserialize, Deserializer, Serialize, Serializer};
@@ -19,7 +19,14 @@ pub struct Analysis {
     #[serde(serialize_with = "numbered", deserialize_with = "findings")]
     #[schemars(with = "Vec<Numbered<Finding>>")]
     pub findings: Vec<Finding>,
-    /// Suspected root causes, the most likely first.
+    /// What harmed requests or jobs: first what is still going on, then what is over.
+    #[serde(default)]
+    pub incidents: Vec<Incident>,
+    /// If spans seem to be missing at the end of the traces: from when on that was not judged, in nanoseconds since the Unix epoch.
+    /// A running system has yet to export them.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub watermark_ns: Option<u64>,
+    /// Suspected root causes in the order of the incidents, and then the unlikely ones.
     #[serde(deserialize_with = "root_causes")]
     pub root_causes: Vec<RootCause>,
     /// The traces that the first cause explains. Only the page shows them.
@@ -89,15 +96,19 @@ impl Analysis {
 
     /// The position of the finding that reports a cause. An unlikely cause has none.
     pub fn finding_of(&self, cause: &RootCause) -> Option<usize> {
-        let wanted = cause.fingerprint(Finding::CAUSE);
+        let [of_operation, of_suspect] = [cause.fingerprint_of_operation(), cause.fingerprint(Finding::CAUSE)];
         let is_of_fault = |finding: &Finding| {
             finding.rule == Finding::FAULTY_SERVER
                 && finding.since_ns == cause.onset_ns
                 && finding.instance == cause.instance
         };
-        let is_own = |finding: &Finding| finding.fingerprint == wanted || cause.reports_outage(finding);
-        let position = self.findings.iter().position(is_own);
-        position.or_else(|| self.findings.iter().position(is_of_fault)).filter(|_| cause.confidence > Confidence::Low)
+        let is_own = |finding: &Finding| finding.fingerprint == of_suspect || cause.reports_outage(finding);
+
+        let findings = || self.findings.iter();
+        (findings().position(|finding| finding.fingerprint == of_operation))
+            .or_else(|| findings().position(is_own))
+            .or_else(|| findings().position(is_of_fault))
+            .filter(|_| cause.confidence > Confidence::Low)
     }
 
     /// The findings of outages, with which a report begins.

@@ -108,6 +108,7 @@ impl Analysis {
             },
             tables,
             steady,
+            watermark_ns: self.watermark_ns.max(other.watermark_ns),
             servers: self.servers.take().or(other.servers),
             trace: self.trace.take().or(other.trace),
             compared: self.compared.take().or(other.compared),
@@ -118,6 +119,8 @@ impl Analysis {
         join(&mut self.findings, other.findings, |finding| std::cmp::Reverse((finding.severity, finding.count)));
         join(&mut self.root_causes, other.root_causes, |cause| std::cmp::Reverse((cause.score * 1e9) as i64));
         (1..).zip(&mut self.root_causes).for_each(|(rank, cause)| cause.rank = rank);
+        join(&mut self.incidents, other.incidents, |_| ());
+        self.follow_ranks();
     }
 }
 

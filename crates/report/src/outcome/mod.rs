@@ -22,6 +22,7 @@ mod finding;
 mod fingerprint;
 mod gate;
 mod glance;
+mod incident;
 mod input;
 mod issue;
 mod live_run;
@@ -43,6 +44,7 @@ mod servers;
 mod simulation;
 mod span;
 mod stored;
+mod symptom;
 mod test_change;
 mod test_verdict;
 mod unread;
@@ -81,6 +83,9 @@ pub use fingerprint::{fingerprint, path_from};
 pub use gate::{Excuse, ExcuseKind, Expectation, ExpectationKind, Gap, Gate, Warning, detail_with_timeline};
 #[doc(hidden)]
 pub use glance::{AffectedTraces, Breakdown, BreakdownLine, DurationPlot, ExceptionGroup, Glance, PlotCell, PlotDot};
+pub use incident::{Culprit, Harm, HarmEffect, HarmUnit, Incident, Symptoms};
+#[doc(hidden)]
+pub use incident::{Footprint, OutagePeriod};
 #[doc(hidden)]
 pub use input::EMPTY_RUN;
 pub use input::{EMPTY_FOLDER, Ignored, InputAccount, InputError, InputState, Skip, Skipped};

@@ -1,6 +1,6 @@
 //! Suspected root causes, and the traces that were compared to find them.
 
-use super::{Evidence, Finding, Quotation, SpanRef};
+use super::{Evidence, Finding, Footprint, Quotation, SpanRef};
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 
@@ -40,6 +40,13 @@ pub struct RootCause {
     /// The start of the first span of the period in which it was seen, in nanoseconds since the Unix epoch.
     #[serde(default)]
     pub onset_ns: Option<u64>,
+    /// The end of the last span of that period; null if it is not over.
+    #[serde(default)]
+    pub end_ns: Option<u64>,
+    #[serde(default, skip_serializing_if = "Footprint::is_empty")]
+    #[schemars(skip)]
+    #[doc(hidden)]
+    pub footprint: Footprint,
     /// The slow or failed traces that it explains.
     #[serde(default)]
     pub impact: Option<Impact>,
@@ -155,5 +162,11 @@ impl RootCause {
     #[doc(hidden)]
     pub fn fingerprint(&self, rule: &str) -> String {
         super::fingerprint(&[rule, &self.service, self.instance.as_deref().unwrap_or_default()])
+    }
+
+    /// The same if a better cause has that fingerprint: another incident of the same service.
+    #[doc(hidden)]
+    pub fn fingerprint_of_operation(&self) -> String {
+        super::fingerprint(&[&self.fingerprint(Finding::CAUSE), self.operation.as_deref().unwrap_or_default()])
     }
 }

@@ -2,8 +2,8 @@
 
 use super::gate::ROW_MARK;
 use super::{
-    Analysis, Bottleneck, CheckResult, Expectation, ExpectationKind, Gap, Gate, PairOutcome, Reason, Violation,
-    WaitKind, fingerprint,
+    Analysis, Bottleneck, CheckResult, Expectation, ExpectationKind, Gap, Gate, PairOutcome, Reason, RootCause,
+    Violation, WaitKind, fingerprint,
 };
 use causet_checkers::explain::{AnomalyName, concluding_step};
 use causet_checkers::verdict::{Clause, Conclusion};
@@ -34,7 +34,21 @@ pub(super) fn analysis<'de, D: Deserializer<'de>>(from: D) -> Result<Analysis, D
     let mut analysis = Analysis::deserialize(from)?;
     let rows = analysis.tables.iter_mut().flat_map(|tables| &mut tables.critical_path);
     rows.filter(|row| row.name.is_empty()).for_each(split_label);
+
+    if analysis.incidents.is_empty() {
+        for cause in &mut analysis.root_causes {
+            cause.end_ns = cause.end_ns.or_else(|| end_of(cause));
+        }
+        analysis.list_incidents(Vec::new());
+    }
     Ok(analysis)
+}
+
+/// The evidence says how long a cause lasted. That of an outage does so even if it lasts.
+fn end_of(cause: &RootCause) -> Option<u64> {
+    let lasted = cause.evidence.iter().find(|number| number.name == RootCause::LASTED)?;
+    let is_over = !cause.reason.contains(" succeeded for at least ");
+    cause.onset_ns.filter(|_| is_over).map(|onset| onset.saturating_add((lasted.value * 1e9).round() as u64))
 }
 
 /// `detail` has the summary, its condition and the rows of its timeline in one line.

@@ -41,6 +41,7 @@ mod intended;
 mod leads;
 mod links;
 mod operation;
+mod own_work;
 mod protocols;
 mod reduction;
 mod replies;
@@ -96,6 +97,8 @@ pub use identity::Identity;
 pub use links::linked_spans;
 #[doc(hidden)]
 pub use operation::Operation;
+#[doc(hidden)]
+pub use own_work::OwnWork;
 #[doc(hidden)]
 pub use protocols::{grpc_code_named, is_grpc_server_error};
 #[doc(hidden)]

@@ -53,6 +53,26 @@ impl TracePath {
         Self { segments: critical_path(store, family, root.index()), delays: Vec::new() }
     }
 
+    /// Continues the path with the parts of the trace whose parents are lost, as far as they run one after the other.
+    pub fn add_later_fragments(&mut self, store: &SpanStore, family: &Family, root: StoredSpan<'_>) {
+        let spans = family.by_trace().of(root.trace() as u32).iter().map(|span| store.span(*span as usize));
+        let mut orphans = Vec::from_iter(spans.filter(|span| {
+            family.parent(span.index()).is_none()
+                && span.parent() != 0
+                && span.index() != root.index()
+                && span.is_timed()
+        }));
+        orphans.sort_by_key(|orphan| (orphan.start(), Reverse(orphan.end()), orphan.id()));
+
+        let Some(mut now) = self.segments.iter().map(|segment| segment.to).max() else { return };
+        for orphan in orphans {
+            if orphan.start() >= now {
+                self.segments.extend(critical_path(store, family, orphan.index()));
+                now = orphan.end();
+            }
+        }
+    }
+
     /// The path among some spans with their offsets, which may belong to linked jobs. `senders` are by the handler of such a job.
     pub fn through_links(
         store: &SpanStore,

@@ -182,6 +182,7 @@ impl StoreBuilder {
         store.failed.take();
         store.undecided.take();
         store.listeners.take();
+        store.watermark.take();
         store.strings.shrink();
         store.attributes.shrink();
         store

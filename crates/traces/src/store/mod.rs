@@ -32,6 +32,7 @@ mod spans;
 mod strings;
 mod synopsis;
 mod urls;
+mod watermark;
 
 #[doc(hidden)]
 pub use attributes::Packed;
@@ -67,3 +68,5 @@ pub use strings::MoreStrings;
 pub use strings::{Strings, Sym};
 #[doc(hidden)]
 pub use synopsis::Synopsis;
+#[doc(hidden)]
+pub use watermark::Watermark;

@@ -153,6 +153,7 @@ pub struct SpanStore {
     pub(crate) contradiction_fails: Option<bool>,
     /// Filled by `calls`: the spans that only listen beside the work of their parent.
     pub(crate) listeners: OnceLock<FixedBitSet>,
+    pub(super) watermark: OnceLock<super::Watermark>,
 }
 
 /// Fields that are the same in many spans; each combination is stored once.

@@ -1,5 +1,6 @@
 //! `broken-propagation`: the trace context was lost between a client and a server.
 
+use crate::calls::Databases;
 use crate::detect::prelude::*;
 use crate::store::{SpanKind, StoredSpan};
 
@@ -32,9 +33,14 @@ fn side(span: StoredSpan<'_>) -> usize {
 
 fn tally(view: &View<'_>, thresholds: &Thresholds) -> Tally {
     let least = thresholds.get("least-whole");
+    let databases = Databases::new(view.store);
     let counts = view.table.classes().collect(
         view.store,
-        |span| view.may_have(span, least).then(|| (span.service(), span.name(), side(span))),
+        |span| {
+            // `GET` of Redis is not `GET` of HTTP, and the server of only one of them records spans.
+            let is_of_database = databases.is_named_by(span);
+            view.may_have(span, least).then(|| (span.service(), span.name(), side(span), is_of_database))
+        },
         |(calls, broken): &mut (u64, Candidates), span| {
             let (.., matched) = SIDES[side(span)];
             let Some(is_matched) = matched(view, span.index()) else { return };
@@ -44,11 +50,12 @@ fn tally(view: &View<'_>, thresholds: &Thresholds) -> Tally {
             }
         },
     );
-    let counts =
-        counts.into_iter().filter(|(_, (calls, _))| *calls > 0).map(|((service, name, side), (calls, broken))| {
-            let key = [view.store.text(service), view.store.text(name), SIDES[side].0, ""].map(str::to_owned);
-            (key, Counts { calls, found: broken.examples(view.store, |_| Note::default()), ..Counts::default() })
-        });
+    let counts = counts.into_iter().filter(|(_, (calls, _))| *calls > 0).map(|(operation, (calls, broken))| {
+        let (service, name, side, is_of_database) = operation;
+        let protocol = if is_of_database { "database" } else { "" };
+        let key = [view.store.text(service), view.store.text(name), SIDES[side].0, protocol].map(str::to_owned);
+        (key, Counts { calls, found: broken.examples(view.store, |_| Note::default()), ..Counts::default() })
+    });
     Tally(counts.collect())
 }
 
@@ -79,10 +86,11 @@ fn has_caller(view: &View<'_>, span: usize) -> Option<bool> {
 }
 
 /// Whether a client span has a child in another service or of kind server. `None` if the call failed, since it may not
-/// have reached a server.
+/// have reached a server, or if the server may not have exported its span yet.
 fn has_server(view: &View<'_>, span: usize) -> Option<bool> {
     let client = view.store.span(span);
-    if client.kind() != SpanKind::Client || client.has_failed() || client.end() == 0 {
+    if client.kind() != SpanKind::Client || client.has_failed() || client.end() == 0 || view.watermark.precedes(client)
+    {
         return None;
     }
     let serves = |&child: &u32| {

@@ -2,7 +2,7 @@
 
 use crate::detect::prelude::*;
 use crate::statistics::grouped;
-use crate::store::SpanKind;
+use crate::store::{SpanKind, StoredSpan, Watermark};
 
 /// The detector.
 pub(crate) const DETECTOR: Detector = Detector {
@@ -19,8 +19,8 @@ pub(crate) const DETECTOR: Detector = Detector {
 };
 
 fn tally(view: &View<'_>, _: &Thresholds) -> Tally {
-    let orphans = orphans(view);
-    Tally::by_operation(view, orphans.into_iter().map(|span| (span, ())), |orphans| Counts {
+    let overdue = orphans(view).into_iter().filter(|span| !view.watermark.precedes(*span));
+    Tally::by_operation(view, overdue.map(|span| (span.index() as u32, ())), |orphans| Counts {
         found: Examples::new(view.store, orphans.iter().map(|(span, ())| (0, *span))),
         ..Counts::default()
     })
@@ -42,9 +42,14 @@ fn judge(tally: &Tally, _: &Tally, thresholds: &Thresholds) -> Vec<Finding> {
     })
 }
 
+/// Whether a span lacks a parent that may not have been exported yet.
+pub(in crate::detect) fn awaits_parents(view: &View<'_>) -> bool {
+    view.watermark != Watermark::FINISHED && orphans(view).into_iter().any(|span| view.watermark.precedes(span))
+}
+
 /// Spans whose parent is missing. Not included is the entry span of a trace whose caller is not instrumented: the only
 /// server or consumer span without its parent, in a trace without a root.
-fn orphans(view: &View<'_>) -> Vec<u32> {
+fn orphans<'a>(view: &View<'a>) -> Vec<StoredSpan<'a>> {
     let (store, family) = (view.store, view.graph.family());
     let orphans = family.orphans(store).filter(|span| !family.is_circular(*span));
     let mut by_trace = grouped(orphans.map(|span| (span.trace() as u32, span)));
@@ -53,5 +58,5 @@ fn orphans(view: &View<'_>) -> Vec<u32> {
         let is_entry = matches!(orphans[..], [only] if matches!(only.kind(), SpanKind::Server | SpanKind::Consumer));
         !is_entry || family.by_trace().of(*trace).iter().any(|span| store.span(*span as usize).parent() == 0)
     });
-    by_trace.into_iter().flat_map(|(_, orphans)| orphans).map(|span| span.index() as u32).collect()
+    by_trace.into_iter().flat_map(|(_, orphans)| orphans).collect()
 }

@@ -6,7 +6,7 @@
 use super::MIN_OUTAGE_NS;
 use causet_checkers::order::Sort;
 use causet_report::outcome::SpanRef;
-use causet_traces::calls::{Databases, Failures, Family};
+use causet_traces::calls::{Databases, Failures, Family, Peers};
 use causet_traces::causal::span_ref;
 use causet_traces::store::{SpanKind, SpanStore, StoredSpan};
 use serde::{Deserialize, Serialize};
@@ -82,6 +82,8 @@ pub(super) struct EndpointCalls {
     pub servers: BTreeSet<String>,
     /// What clients call the service.
     pub names: BTreeSet<String>,
+    /// What tables and root causes call it.
+    pub peers: BTreeSet<String>,
     /// To refuse a wrong or conflicting request is a success of the server.
     pub successes: u64,
     pub uptimes: Vec<Uptime>,
@@ -119,6 +121,7 @@ impl EndpointCalls {
     fn merge(&mut self, mut other: Self) {
         self.servers.append(&mut other.servers);
         self.names.append(&mut other.names);
+        self.peers.append(&mut other.peers);
         self.successes += other.successes;
         self.troubled += other.troubled;
         other.uptimes.append(&mut self.uptimes);
@@ -152,6 +155,7 @@ impl Availability {
     /// With `is_final`, the store has all traces. O(spans).
     pub fn of(store: &SpanStore, family: &Family, is_final: bool) -> Self {
         let (table, calls, failures) = (family.table(store), family.reduced(store), Failures::new(store));
+        let peers = Peers::new(store);
         let mut numbers: BTreeMap<String, usize> = BTreeMap::new();
         let mut endpoints: Vec<EndpointCalls> = Vec::new();
         let endpoint_of = table.classes().decide(store, |span| {
@@ -165,6 +169,7 @@ impl Availability {
             let server = callees.map(StoredSpan::service).find(|service| *service != span.service());
             endpoints[number].servers.extend(server.map(|name| store.text(name).to_owned()));
             endpoints[number].names.extend(endpoint.service.map(|name| store.text(name).to_owned()));
+            endpoints[number].peers.extend(peers.named(store, span).map(|name| store.text(name).to_owned()));
             Some(number)
         });
 

@@ -10,7 +10,10 @@ mod service;
 pub use calls::Availability;
 
 use super::group::evidence;
-use causet_report::outcome::{Analysis, Confidence, Finding, RootCause, Severity, SpanRef, fingerprint};
+use causet_report::outcome::{
+    Analysis, Confidence, Finding, Footprint, Harm, HarmEffect, HarmUnit, Incident, OutagePeriod, RootCause, Severity,
+    SpanRef, Symptoms, fingerprint,
+};
 use causet_report::registry::Entry;
 use causet_report::units::{counted, show_duration};
 use culprit::Culprit;
@@ -29,6 +32,9 @@ pub struct Outage {
     pub finding: Finding,
     /// Those of all its outages.
     periods: Vec<Range<u64>>,
+    /// One for each of these periods, without a cause.
+    incidents: Vec<Incident>,
+    label: String,
     /// The service, or the address of the server that was at fault.
     suspect: String,
     confidence: Confidence,
@@ -67,8 +73,8 @@ impl Outage {
             Some(Culprit::KeptFailing { address, has_recovered: false, .. }) => (address, Confidence::High),
             Some(Culprit::KeptFailing { address, .. } | Culprit::Silent { address }) => (address, Confidence::Medium),
             // The clients may have been paused just as well.
-            Some(Culprit::Unknown) if longest.failed == 0 => (service.name, Confidence::Low),
-            Some(Culprit::Unknown) | None => (service.name, Confidence::Medium),
+            Some(Culprit::Unknown) if longest.failed == 0 => (service.label(), Confidence::Low),
+            Some(Culprit::Unknown) | None => (service.label(), Confidence::Medium),
         };
         let addresses = service.endpoints.iter().map(|endpoint| endpoint.address.to_owned());
         let replicas = addresses.filter(|_| culprit.is_some() && service.is_opaque()).collect();
@@ -87,7 +93,24 @@ impl Outage {
             ..Finding::default()
         };
         let periods = downtimes.iter().map(|downtime| downtime.period.clone()).collect();
-        Some(Self { finding, periods, suspect: suspect.to_owned(), confidence, replicas })
+        let incidents = downtimes.iter().map(|downtime| incident(service, downtime)).collect();
+        let label = service.label().to_owned();
+        Some(Self { finding, periods, incidents, label, suspect: suspect.to_owned(), confidence, replicas })
+    }
+
+    /// Whether an analysis has its finding.
+    pub fn is_reported_in(&self, analysis: &Analysis) -> bool {
+        analysis.findings.iter().any(|finding| finding.fingerprint == self.finding.fingerprint)
+    }
+
+    /// Each time in which the service was out.
+    #[doc(hidden)]
+    pub fn periods(&self) -> impl Iterator<Item = OutagePeriod> {
+        self.incidents.iter().map(|incident| {
+            let symptoms = Symptoms { findings: vec![self.finding.fingerprint.clone()], ..Symptoms::default() };
+            let names = [&self.finding.span.service, &self.label, &self.suspect].map(String::clone).to_vec();
+            OutagePeriod { incident: Incident { symptoms, ..incident.clone() }, names }
+        })
     }
 
     fn total_ns(&self) -> u64 {
@@ -101,14 +124,13 @@ impl Outage {
             let mut ports = self.replicas.iter().filter_map(|address| address.strip_prefix(name));
             name == self.finding.span.service || ports.any(|port| port.is_empty() || port.starts_with(':'))
         };
-        let callee = cause.reason.split_once("calls to ").and_then(|(_, rest)| rest.split(' ').next());
         let is_near = |onset: u64| {
             self.periods
                 .iter()
                 .any(|of| of.start <= onset.saturating_add(NEAR_NS) && onset <= of.end.saturating_add(NEAR_NS))
         };
         !self.replicas.is_empty()
-            && (is_replica(&cause.service) || callee.is_some_and(is_replica))
+            && (is_replica(&cause.service) || cause.footprint.callee.as_deref().is_some_and(is_replica))
             && cause.onset_ns.is_none_or(is_near)
     }
 
@@ -116,10 +138,10 @@ impl Outage {
     ///
     /// Comparing requests tells more about a service with spans or with one address, so there it only fills in for a missing cause.
     pub fn rank_in(&self, analysis: &mut Analysis) {
-        let is_own = |finding: &Finding| finding.fingerprint == self.finding.fingerprint;
-        if !analysis.findings.iter().any(is_own) {
+        if !self.is_reported_in(analysis) {
             return;
         }
+        let is_own = |finding: &Finding| finding.fingerprint == self.finding.fingerprint;
         let top_score = analysis.root_causes.iter().map(|cause| cause.score).fold(1.0, f64::max);
 
         // A symptom that has failed a job still does, in the name of the outage.
@@ -152,6 +174,8 @@ impl Outage {
     }
 
     fn cause(&self, score: f64) -> RootCause {
+        let longest = self.incidents.iter().find(|incident| incident.start_ns == self.finding.since_ns);
+        let end_ns = longest.and_then(|incident| incident.end_ns);
         RootCause {
             service: self.suspect.clone(),
             score,
@@ -160,9 +184,29 @@ impl Outage {
             reason: self.finding.title.clone(),
             onset_ns: self.finding.since_ns,
             exemplars: self.finding.exemplars.clone(),
-            evidence: self.finding.evidence.clone(),
+            end_ns,
+            footprint: Footprint { episodes: self.incidents.clone(), ..Footprint::default() },
+            // Only a cause that is over says how long it lasted.
+            evidence: end_ns.map_or_default(|_| self.finding.evidence.clone()),
             ..RootCause::default()
         }
+    }
+}
+
+fn incident(service: &Service<'_>, downtime: &Downtime<'_>) -> Incident {
+    let calls = downtime.failed + downtime.waited;
+    let effect = match (downtime.failed, downtime.waited) {
+        (0, _) => HarmEffect::Slow,
+        (_, 0) => HarmEffect::Failed,
+        _ => HarmEffect::SlowOrFailed,
+    };
+    let service = service.label().to_owned();
+
+    Incident {
+        start_ns: Some(downtime.period.start),
+        end_ns: downtime.recovery.map(|_| downtime.period.end),
+        harm: Some(Harm { service, operation: None, unit: HarmUnit::Call, effect, harmed: calls, of: Some(calls) }),
+        ..Incident::default()
     }
 }
 
@@ -170,7 +214,7 @@ impl Outage {
 fn title(service: &Service<'_>, downtime: &Downtime<'_>, others: u64, culprit: Option<&Culprit<'_>>) -> String {
     let at_least = if downtime.recovery.is_some() { "" } else { "at least " };
     let lasted = show_duration(length(&downtime.period));
-    let mut clauses = vec![format!("no call to {} succeeded for {at_least}{lasted}", service.name)];
+    let mut clauses = vec![format!("no call to {} succeeded for {at_least}{lasted}", service.label())];
 
     let calls = match (downtime.failed, downtime.waited) {
         (0, waited) => format!("{} waited", counted(waited, "call")),

@@ -91,6 +91,16 @@ impl Rate {
 }
 
 impl<'a> Service<'a> {
+    /// Its name in sentences. At a single address without spans, it has the name that the rest of the report gives that peer.
+    pub(super) fn label(&self) -> &'a str {
+        match self.endpoints[..] {
+            [only] if self.is_opaque() && only.calls.peers.len() == 1 => {
+                only.calls.peers.first().map_or(self.name, String::as_str)
+            }
+            _ => self.name,
+        }
+    }
+
     /// Whether its servers record no spans.
     pub(super) fn is_opaque(&self) -> bool {
         self.endpoints.iter().all(|endpoint| endpoint.calls.servers.is_empty())

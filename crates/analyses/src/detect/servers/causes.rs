@@ -5,7 +5,8 @@
 
 use super::KnownLeaders;
 use causet_report::outcome::{
-    Analysis, CallChange, ChangeKind, Changes, Confidence, Finding, RootCause, ServerAccount, ServerFault, Severity,
+    Analysis, CallChange, ChangeKind, Changes, Confidence, Finding, Footprint, Harm, HarmEffect, HarmUnit, Incident,
+    RootCause, ServerAccount, ServerFault, Severity,
 };
 
 /// The maximum number of faults that are causes. All of them are findings.
@@ -109,8 +110,7 @@ fn is_elsewhere(fault: &ServerFault, accused: Option<&str>) -> bool {
 /// server is sound.
 fn is_beyond(account: &ServerAccount, fault: &ServerFault, change: &RootCause) -> bool {
     let start = change.onset_ns.unwrap_or(account.start_ns);
-    let lasted = change.evidence.iter().find(|number| number.name == RootCause::LASTED);
-    let end = lasted.map_or(account.end_ns, |lasted| start.saturating_add((lasted.value * 1e9) as u64));
+    let end = change.end_ns.unwrap_or(account.end_ns);
 
     let own = account.faults.iter().filter(|other| other.instance == fault.instance);
     let overlaps =
@@ -226,6 +226,16 @@ fn is_background(account: &ServerAccount, suspect: &RootCause) -> bool {
 }
 
 fn cause(fault: &ServerFault, score: f64) -> RootCause {
+    let harm = (fault.harmed > 0).then(|| Harm {
+        service: fault.service.clone(),
+        operation: None,
+        unit: HarmUnit::Request,
+        effect: HarmEffect::SlowOrFailed,
+        harmed: fault.harmed,
+        of: None,
+    });
+    let incident = Incident { start_ns: Some(fault.start_ns), end_ns: fault.end_ns, harm, ..Incident::default() };
+
     RootCause {
         service: fault.service.clone(),
         instance: fault.instance.clone(),
@@ -234,6 +244,8 @@ fn cause(fault: &ServerFault, score: f64) -> RootCause {
         fault: Some(fault.fault.clone()),
         reason: fault.statement(),
         onset_ns: Some(fault.start_ns),
+        end_ns: fault.end_ns,
+        footprint: Footprint { episodes: vec![incident], ..Footprint::default() },
         exemplars: vec![fault.example.clone()],
         evidence: fault.evidence.clone(),
         ..RootCause::default()

@@ -10,8 +10,10 @@ pub(super) mod setting;
 pub(super) mod targets;
 
 use crate::calls::waiting::is_leaked;
-use crate::calls::{Account, Amounts, Call, Classes, Databases, Failures, Family, Operation, RequestKinds, Sampling};
-use crate::store::{Any, SpanKind, SpanStore, StatusCode, StoredSpan, Sym};
+use crate::calls::{
+    Account, Amounts, Call, Classes, Databases, Failures, Family, Operation, OwnWork, RequestKinds, Sampling,
+};
+use crate::store::{Any, SpanKind, SpanStore, StatusCode, StoredSpan, Sym, Watermark};
 use foldhash::HashSet;
 use ladder::Footing;
 use messages::Messages;
@@ -20,6 +22,7 @@ use parties::{Parties, Party};
 use request::Request;
 use setting::Setting;
 use std::cmp::Reverse;
+use std::collections::BTreeSet;
 use std::num::NonZeroU32;
 use targets::Targets;
 
@@ -45,6 +48,10 @@ pub(super) struct Calls<'a> {
     pub targets: Targets,
     /// Whether spans inside of a process count as calls because they failed, while those that succeed do not.
     pub has_failing_leaves: bool,
+    pub watermark: Watermark,
+    /// Service and name of the spans that have a callee in any trace.
+    callers: BTreeSet<[Sym; 2]>,
+    own_work: OwnWork<'a>,
     /// By trace and resource: the processes that have lost a span, as when a cancelled task never ends its own.
     torn: HashSet<[usize; 2]>,
     /// By span: its first child that belongs to another service, if any.
@@ -128,11 +135,14 @@ impl<'a> Calls<'a> {
             databases,
             failures,
             kinds: all_spans.kinds(store),
-            messages: Messages::new(store, all_spans, known.map(|known| &known.fastest)),
+            messages: Messages::new(store, all_spans, known.map(|known| &known.transits)),
             names: Names::new(store, all_spans, known, familiar),
             sampling: Sampling::new(store),
             targets: Targets::default(),
             callee: Vec::new(),
+            watermark: store.watermark(),
+            callers: BTreeSet::new(),
+            own_work: OwnWork::new(store, all_spans),
             torn: (all_spans.orphans(store))
                 .filter(|orphan| matches!(orphan.kind(), SpanKind::Internal | SpanKind::Client))
                 .map(|orphan| [orphan.trace(), orphan.process_id().index()])
@@ -144,6 +154,7 @@ impl<'a> Calls<'a> {
             parties,
         };
         calls.callee = callees(&calls);
+        calls.callers = known.map_or_else(|| callers(&calls), |known| known.callers.clone());
         calls.targets = Targets::new(&calls, known.map(|known| &known.reached));
         calls
     }
@@ -208,7 +219,7 @@ impl<'a> Calls<'a> {
 
     /// Whether an error begins in a span that its caller did not expect.
     pub(super) fn is_origin(&self, span: StoredSpan<'_>) -> bool {
-        self.account.is_origin(span) && !self.is_handled(span)
+        self.account.is_origin(span) && !self.is_handled(span) && !self.awaits_origin(span)
     }
 
     /// Whether a database has refused a duplicate, and its caller went on: that is how programs find out that a row exists.
@@ -258,10 +269,42 @@ impl<'a> Calls<'a> {
         Operation { service: span.service(), name: self.names.work(span), peer: self.names.peer(span).address }
     }
 
-    /// The time in which a span waited for none of its calls or jobs.
+    /// The time in which a span waited for none of its calls or jobs, nor for their next attempt.
     #[inline]
     pub(super) fn own_time(&self, span: StoredSpan<'_>) -> u64 {
-        self.all_spans.table(self.store).own_ns(span)
+        self.own_work.ns(span)
+    }
+
+    /// Whether that time is the span's own, and not that of a child which is lost or has yet to be exported.
+    #[inline]
+    pub(super) fn knows_own_time(&self, step: &Step<'_>) -> bool {
+        let span = step.span;
+        if step.kind != SpanKind::Client {
+            return !self.may_await_callee(span) && !self.own_work.may_be_of_orphan(span);
+        }
+
+        // An orphan may have been taken for the callee, although the spans between the two are yet to come.
+        let has_its_parent = |callee: StoredSpan<'_>| {
+            self.all_spans.parent(callee.index()).is_some_and(|parent| self.store.span(parent).id() == callee.parent())
+        };
+        !self.may_await_callee(span) || step.callee.is_some_and(has_its_parent)
+    }
+
+    /// Whether a span is of a kind that has callees, and ends too late for them to have been exported.
+    #[inline]
+    fn may_await_callee(&self, span: StoredSpan<'_>) -> bool {
+        self.watermark.precedes(span) && self.callers.contains(&[span.service(), span.name()])
+    }
+
+    /// Whether a callee has answered with an error, and has yet to export the span that shows where it began. A gateway may
+    /// answer for a server that is down, which will never export one.
+    fn awaits_origin(&self, call: StoredSpan<'_>) -> bool {
+        const GATEWAY_ERRORS: std::ops::RangeInclusive<i64> = 502..=504;
+
+        call.kind() == SpanKind::Client
+            && self.callee(call).is_none()
+            && self.may_await_callee(call)
+            && self.failures.http_codes(call).any(|code| code >= 500 && !GATEWAY_ERRORS.contains(&code))
     }
 
     /// The spans of a process that belong to a visit or call, with that span itself.
@@ -299,4 +342,15 @@ fn callees(calls: &Calls<'_>) -> Vec<Option<NonZeroU32>> {
         }
     }
     callees
+}
+
+/// Service and name of the spans that have a callee.
+fn callers(calls: &Calls<'_>) -> BTreeSet<[Sym; 2]> {
+    let mut has_callee = vec![false; calls.declared.len()];
+    for span in calls.store.iter().filter(|span| calls.callee[span.index()].is_some()) {
+        has_callee[calls.classes.of(span)] = true;
+    }
+
+    let classes = calls.classes.firsts(calls.store).zip(has_callee);
+    classes.filter(|(_, has_callee)| *has_callee).map(|(span, _)| [span.service(), span.name()]).collect()
 }

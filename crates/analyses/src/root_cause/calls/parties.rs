@@ -4,7 +4,7 @@
 //! a database, they are the nodes of a *cluster*: each of them has a part of its own, and can slow the others down.
 
 use crate::calls::Family;
-use crate::store::{Any, Resource, SpanStore, StoredSpan, Sym};
+use crate::store::{Any, Resource, SpanKind, SpanStore, StoredSpan, Sym};
 use serde::{Deserialize, Serialize};
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -119,7 +119,9 @@ fn text(store: &SpanStore, resource: &Resource, key: Option<Sym>) -> Option<Sym>
 fn clusters(store: &SpanStore, family: &Family, replicated: &BTreeSet<Sym>) -> BTreeSet<Sym> {
     let mut clusters = BTreeSet::new();
     for span in store.classes().select(store, |span| replicated.contains(&span.service())) {
-        let mut senders = family.upwards(span).nth(1).into_iter().chain(family.linked(span));
+        // A span that sends has received nothing, even if its process has changed its name since the parent began.
+        let receives = !matches!(span.kind(), SpanKind::Client | SpanKind::Producer);
+        let mut senders = family.upwards(span).nth(1).filter(|_| receives).into_iter().chain(family.linked(span));
         if senders.any(|sender| sender.service() == span.service() && sender.process() != span.process()) {
             clusters.insert(span.service());
         }

@@ -2,7 +2,7 @@
 
 use super::Calls;
 use super::ladder::{Footing, Rungs, climb};
-use super::messages::Fastest;
+use super::messages::Transits;
 use super::parties::Party;
 use super::targets::Reached;
 use crate::calls::{Family, Operation};
@@ -16,7 +16,8 @@ use std::collections::{BTreeMap, BTreeSet};
 pub struct Setting<T: Ord = String> {
     pub(crate) processes: BTreeSet<Party<T>>,
     pub(crate) clusters: BTreeSet<T>,
-    pub(crate) fastest: Fastest<T>,
+    pub(crate) transits: Transits<T>,
+    pub(crate) callers: BTreeSet<[T; 2]>,
     pub(crate) reached: BTreeMap<Operation<T>, Reached<T>>,
     /// Whether a sampler has stated its chances.
     pub(crate) has_weights: bool,
@@ -32,7 +33,8 @@ impl<T: Ord> Setting<T> {
         Setting {
             processes: self.processes.into_iter().map(|process| process.map(of)).collect(),
             clusters: self.clusters.into_iter().map(of).collect(),
-            fastest: self.fastest.into_iter().map(|(way, ns)| (way.map(|end| end.map(of)), ns)).collect(),
+            transits: self.transits.map(of),
+            callers: self.callers.into_iter().map(|names| names.map(of)).collect(),
             reached: self.reached.into_iter().map(|(call, reached)| (call.map(of), reached.map(of))).collect(),
             has_weights: self.has_weights,
             rungs: self.rungs,
@@ -67,7 +69,8 @@ impl Setting {
             familiar: BTreeSet::new(),
             processes: calls.parties.processes.clone(),
             clusters: calls.parties.clusters.clone(),
-            fastest: calls.messages.fastest.clone(),
+            transits: calls.messages.transits.clone(),
+            callers: calls.callers.clone(),
             reached: calls.targets.by_operation.clone(),
             has_weights: calls.has_weights(),
             has_failing_leaves: calls.has_failing_leaves,
@@ -78,9 +81,8 @@ impl Setting {
     pub fn merge(&mut self, other: Self) {
         self.processes.extend(other.processes);
         self.clusters.extend(other.clusters);
-        for (way, ns) in other.fastest {
-            self.fastest.entry(way).and_modify(|known| *known = ns.min(*known)).or_insert(ns);
-        }
+        self.transits.merge(other.transits);
+        self.callers.extend(other.callers);
         add_all(&mut self.reached, other.reached, |call| call, Reached::merge);
         add_all(&mut self.rungs, other.rungs, |rungs| rungs, |ours, theirs| *ours += theirs);
         self.has_weights |= other.has_weights;

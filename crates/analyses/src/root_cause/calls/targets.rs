@@ -73,8 +73,9 @@ fn reached(calls: &Calls<'_>) -> BTreeMap<Operation, Reached<Sym>> {
             .then(|| Operation { name: calls.names.exact(span), ..calls.operation(span) })
     };
     let all = calls.classes.collect(calls.store, operation, |reached: &mut Reached<Sym>, span| {
-        reached.successes += u64::from(!span.has_failed());
-        if let Some(callee) = calls.callee(span).filter(|_| calls.family.kind(span) != SpanKind::Producer) {
+        let callee = calls.callee(span).filter(|_| calls.family.kind(span) != SpanKind::Producer);
+        reached.successes += u64::from(!span.has_failed() && (callee.is_some() || !calls.watermark.precedes(span)));
+        if let Some(callee) = callee {
             reached.answered += 1;
             reached.add_callee(Party::process(callee.process()));
         }
@@ -96,6 +97,15 @@ impl Targets {
             targets.instances.entry(party.instance).and_modify(|only| *only = None).or_insert(Some(party));
         }
         targets
+    }
+
+    /// Whether all answers to an operation came from one address. Then another address is another service, and none of its instances.
+    fn has_one_address(&self, operation: Operation) -> bool {
+        let following = self.by_operation.range(Operation { peer: Sym::EMPTY, ..operation }..);
+        let namesakes =
+            following.take_while(|(other, _)| (other.service, other.name) == (operation.service, operation.name));
+        let mut answering = namesakes.filter(|(_, reached)| reached.answered > 0);
+        answering.next().is_some_and(|(only, _)| only.peer != Sym::EMPTY) && answering.next().is_none()
     }
 
     /// Whether a service that records spans has answered at an address.
@@ -120,7 +130,7 @@ impl Targets {
         let balanced = self
             .by_name
             .get(&Operation { peer: Sym::EMPTY, ..operation })
-            .filter(|of| of.callees.len() >= MIN_BALANCED_INSTANCES);
+            .filter(|of| of.callees.len() >= MIN_BALANCED_INSTANCES && !self.has_one_address(operation));
         match (known, balanced.and_then(Reached::service)) {
             (Some((_, [only])), _) if operation.peer != Sym::EMPTY => calls.parties.of_process(*only),
             (Some((service, _)), _) => Party { service, instance: Sym::EMPTY },

@@ -32,9 +32,39 @@ pub(in crate::root_cause) struct Period {
     pub timeline: Timeline,
     /// By block: whether it belongs to the incident.
     pub is_inside: Vec<bool>,
+    /// By block: whether it belongs to another incident, and so to neither side.
+    is_omitted: Vec<bool>,
 }
 
 impl Period {
+    pub(in crate::root_cause) fn new(timeline: Timeline, is_inside: Vec<bool>) -> Self {
+        Self { timeline, is_omitted: vec![false; is_inside.len()], is_inside }
+    }
+
+    /// The same period, with the blocks of others omitted from the rest; nothing if the rest has none of them.
+    pub(in crate::root_cause) fn apart_from<'a>(&self, others: impl Iterator<Item = &'a Self>) -> Option<Self> {
+        let mut period = self.clone();
+        for other in others {
+            for (block, is_omitted) in period.is_omitted.iter_mut().enumerate() {
+                *is_omitted |= other.is_inside[block] && !self.is_inside[block];
+            }
+        }
+        period.is_omitted.contains(&true).then_some(period)
+    }
+
+    pub(in crate::root_cause) fn normal_blocks(&self) -> usize {
+        self.is_inside
+            .iter()
+            .zip(&self.is_omitted)
+            .filter(|(is_inside, is_omitted)| !**is_inside && !**is_omitted)
+            .count()
+    }
+
+    /// Whether a trace belongs neither to the incident nor to another one.
+    pub(super) fn spares(&self, census: &Census<'_>, trace: usize) -> bool {
+        self.timeline.block(census, trace).is_none() || self.is_now(census, trace) == Some(false)
+    }
+
     /// The share of its blocks that follow each other without a break, at most.
     pub(in crate::root_cause) fn share_of_longest_stretch(&self) -> f64 {
         let stretches = || self.is_inside.split(|is_inside| !is_inside).map(<[bool]>::len);
@@ -42,7 +72,8 @@ impl Period {
     }
 
     pub(super) fn is_now(&self, census: &Census<'_>, trace: usize) -> Option<bool> {
-        self.timeline.block(census, trace).map(|block| self.is_inside.get(block) == Some(&true))
+        let block = self.timeline.block(census, trace).filter(|block| self.is_omitted.get(*block) != Some(&true))?;
+        Some(self.is_inside.get(block) == Some(&true))
     }
 }
 
@@ -68,6 +99,10 @@ pub(in crate::root_cause) enum Sides {
 }
 
 impl Sides {
+    pub(in crate::root_cause) fn period(&self) -> Option<&Period> {
+        if let Self::Period(period) = self { Some(period) } else { None }
+    }
+
     pub(crate) fn baseline(&self) -> Baseline {
         match self {
             Self::All => Baseline::Reference,

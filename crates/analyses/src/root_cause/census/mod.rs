@@ -80,7 +80,7 @@ impl<E> Poll<'_, E> {
     }
 
     pub(super) fn blocks(&mut self, timeline: &Timeline, thinning: Thinning) -> Result<Blocks, E> {
-        let all = Sides::Period(Period { timeline: timeline.clone(), is_inside: Vec::new() });
+        let all = Sides::Period(Period::new(timeline.clone(), Vec::new()));
         let evening = self.evenings(&[all])?.pop().unwrap_or_default();
         Ok((self.ask)(Asked::Blocks(timeline.clone(), thinning, evening))?.blocks)
     }
@@ -221,6 +221,6 @@ impl<'a> Census<'a> {
 
     /// Whether a trace is no part of the incident, if there is one.
     fn is_beside(&self, incident: Option<&Period>, trace: usize) -> bool {
-        incident.is_none_or(|incident| incident.is_now(self, trace) != Some(true))
+        incident.is_none_or(|incident| incident.spares(self, trace))
     }
 }

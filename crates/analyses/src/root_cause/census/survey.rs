@@ -79,11 +79,10 @@ impl Survey {
         self.starts.traces
     }
 
-    /// The mean number of traces in some time; none if they all begin at once.
-    pub(in crate::root_cause) fn traces_within(&self, window_ns: u64) -> u64 {
+    /// When each block of a timeline begins, and when the last one ends.
+    pub(in crate::root_cause) fn times_of(&self, timeline: &Timeline) -> Vec<u64> {
         let starts = self.starts.ascending();
-        let ns = starts.last().zip(starts.first()).map_or(0, |(last, first)| last.0 - first.0);
-        self.timed().saturating_mul(window_ns).checked_div(ns).unwrap_or(0)
+        starts.first().into_iter().chain(&timeline.cuts).chain(starts.last()).map(|(time, _)| *time).collect()
     }
 
     pub(in crate::root_cause) fn timeline(&self) -> Timeline {

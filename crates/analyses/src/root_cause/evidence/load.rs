@@ -16,7 +16,7 @@ const FACTOR: f64 = 2.0;
 const STRETCH: usize = 16;
 
 /// A quantile of the traces per second. Unlike a mean, it ignores pauses of the recording.
-fn rate(traffic: &Traffic, q: f64) -> Option<f64> {
+pub(crate) fn rate(traffic: &Traffic, q: f64) -> Option<f64> {
     let starts = sorted(traffic.arrivals.kept().iter().map(|sample| sample.drawn_ns));
     let stretches = sorted(starts.windows(STRETCH + 1).map(|starts| starts[STRETCH] - starts[0]));
     let seconds = quantile(&stretches, 1.0 - q).filter(|ns| *ns > 0)? as f64 / 1e9;

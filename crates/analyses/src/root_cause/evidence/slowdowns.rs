@@ -10,7 +10,7 @@ use crate::root_cause::contrast::{Baseline, Contrast};
 use crate::root_cause::measures::timing::{End, Place, Side, Times};
 use crate::root_cause::rules::Rule;
 use crate::root_cause::samples::{Observation, Samples, ascending};
-use crate::root_cause::shift::{MIN_EFFECT, Shift, quantile_ms, rough_effect};
+use crate::root_cause::shift::{MIN_EFFECT, Shift, rough_effect};
 use crate::root_cause::significance::{MIN_REQUESTS, Test, discoveries, weighted_discoveries};
 use crate::root_cause::stratified::{self, Stratum};
 use crate::statistics::grouped;
@@ -68,9 +68,7 @@ pub(crate) fn find<'a>(contrast: Contrast<'a>, callees: &Callees<'a>) -> Vec<Slo
         let least_ms = match place {
             _ if is_chore => typical_ms,
             // The wait of a message delays its job, which may take far longer than the request that sent it.
-            Place::Gap { is_message: true, .. } if !normal.all.kept().is_empty() => {
-                quantile_ms(normal.all.kept().iter().map(|job| job.whole_ns).collect(), 0.5)
-            }
+            Place::Gap { is_message: true, .. } if !normal.all.kept().is_empty() => normal.all.median_span_ms(),
             _ => 0.0,
         };
         Shift { request_ms: shift.request_ms.max(least_ms), ..shift }
@@ -79,9 +77,14 @@ pub(crate) fn find<'a>(contrast: Contrast<'a>, callees: &Callees<'a>) -> Vec<Slo
     let are_real = weighted_discoveries(shifts.iter().map(|shift| (shift.test, shift.potential)));
     let is_any_open = shifts.iter().zip(&are_real).any(|(shift, is_real)| !is_real && contrast.matters(shift));
     let are_confirmed = if is_any_open { confirmed(&compared, &shifts, &are_real, callees) } else { are_real.clone() };
+    let matters = |at: usize, shift: &Shift| {
+        let (place, sides) = compared[at];
+        contrast.matters(shift)
+            && !(is_chance_wait(place, sides, shift) && Rule::ChanceWait.applies_to(place.service(End::Worker)))
+    };
     let slowdown = |(at, shift): (usize, Shift)| {
         let is_pooled = || are_confirmed[at] && Rule::PooledPlaces.applies_to(compared[at].0.service(End::Worker));
-        let is_proven = contrast.matters(&shift) && (are_real[at] || is_pooled());
+        let is_proven = matters(at, &shift) && (are_real[at] || is_pooled());
         Slowdown { place: compared[at].0, shift, is_proven, sites: Vec::new() }
     };
     let mut slowdowns: Vec<Slowdown<'a>> = shifts.into_iter().enumerate().map(slowdown).collect();
@@ -100,11 +103,24 @@ pub(crate) fn find<'a>(contrast: Contrast<'a>, callees: &Callees<'a>) -> Vec<Slo
     for (((at, (mut site, _)), stands_out), has_changed) in sites.into_iter().zip(stand_out).zip(changed) {
         site.stands_out &= stands_out;
         let is_node = contrast.is_over_time() && contrast.is_cluster(slowdowns[at].place.service(site.end));
-        if contrast.matters(&site.shift) && (site.stands_out || is_node && has_changed && slowdowns[at].is_proven) {
+        if matters(at, &site.shift) && (site.stands_out || is_node && has_changed && slowdowns[at].is_proven) {
             slowdowns[at].sites.push(site);
         }
     }
     slowdowns
+}
+
+/// Whether messages only wait as they do whenever their consumers happen to be busy. In a backlog, the slower ones wait several times
+/// as long as such a wait and its job take together.
+fn is_chance_wait(place: &Place<String>, [normal, now]: [&Times<String>; 2], shift: &Shift) -> bool {
+    if !matches!(place, Place::Gap { is_message: true, .. }) {
+        return false;
+    }
+
+    let jobs = if normal.all.kept().is_empty() { &now.all } else { &normal.all };
+    let [usual_ms, wait_ms] = shift.calls.p95;
+    let longest_ms = wait_ms.max(shift.calls.telling.1[1]);
+    !change::Slowdown::of_ms([usual_ms + jobs.median_span_ms(), longest_ms]).reaches(change::HIGH_SLOWDOWN)
 }
 
 /// By caller and operation: the slowest peer without spans that is no longer called. Such peers are often known only by an

@@ -33,6 +33,8 @@ pub(crate) struct Course {
     pub lasted_ns: Option<u64>,
     /// Whether it began with the first spans.
     pub is_from_the_start: bool,
+    /// Whether only an instance shows it that began to serve during the input.
+    pub is_of_newcomer: bool,
     pub fades: bool,
     /// If only the first calls of new instances show it: how long these took to warm up.
     pub warm_up_ns: Option<u64>,
@@ -88,15 +90,41 @@ impl Course {
             && since.value() <= SETTLED * during.value()
             && after.iter().any(|of| of.party == inside[0].party && !of.shows);
 
+        let presence = Presence::of(seen, elsewhere);
         Some(Self {
+            is_of_newcomer: presence.has_joined,
             grows: grows_steadily(&fifths),
             is_stall: end_together(inside),
             warm_up_ns: (is_of_new_instance && has_settled).then_some(lasted_ns),
             start_ns: first.start(),
-            lasted_ns: is_over.then_some(lasted_ns),
+            lasted_ns: (is_over || presence.has_left).then_some(lasted_ns),
             is_from_the_start: before.len() <= 2 + inside.len() / 10,
             fades,
         })
+    }
+}
+
+/// When an instance served, compared with its peers. A change that only it has begins and ends with it, as that of a canary does.
+struct Presence {
+    has_joined: bool,
+    has_left: bool,
+}
+
+impl Presence {
+    fn of(own: &[Sighting<'_>], peers: &[Sighting<'_>]) -> Self {
+        let before = |sighting: Option<&Sighting<'_>>| {
+            sighting.map_or(0, |own| peers.partition_point(|peer| peer.span.start() < own.span.start()))
+        };
+        let (first, last) = (before(own.first()), before(own.last()));
+        let share = own.len() as f64 / (own.len() + last - first) as f64;
+
+        // The peers were sound meanwhile, and the instance would have had one of their spans.
+        let was_absent = |meanwhile: &[Sighting<'_>]| {
+            let sound = meanwhile.iter().filter(|of| !of.shows && !of.span.store().watermark().precedes(of.span));
+            let sound = sound.count();
+            sound >= 4 * MIN_REQUESTS && 2 * sound > meanwhile.len() && (1.0 - share).powf(sound as f64) <= CHANCE
+        };
+        Self { has_joined: was_absent(&peers[..first]), has_left: was_absent(&peers[last..]) }
     }
 }
 

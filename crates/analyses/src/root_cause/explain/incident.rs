@@ -3,9 +3,9 @@
 use super::course::Course;
 use crate::change::MEDIUM_SLOWDOWN;
 use crate::root_cause::cause::{Cause, Passing, Remark, Story, Trend};
-use crate::root_cause::change_point::MIN_INCIDENT_NS;
 use crate::root_cause::contrast::Baseline;
 use crate::root_cause::rules::Rule;
+use crate::root_cause::segmentation::MIN_INCIDENT_NS;
 
 /// A slowdown that is over after this time is brief.
 const BRIEF_NS: u64 = 30_000_000_000;
@@ -42,7 +42,7 @@ pub(crate) fn passing(story: &Story<'_>, course: Course) -> Option<Passing> {
 }
 
 /// Whether it is a slowdown that was there from the start and is over, like a long warm-up.
-pub(crate) fn has_fallen(story: &Story<'_>, course: Course) -> bool {
+fn has_fallen(story: &Story<'_>, course: Course) -> bool {
     course.lasted_ns.is_some()
         && course.is_from_the_start
         && story.clue.change.shift().is_some()
@@ -55,7 +55,7 @@ pub(crate) fn date(cause: &mut Cause<'_>, course: Course) {
     let baseline = story.contrast.baseline;
 
     if let Some(ns) = course.lasted_ns {
-        story.remarks.push(Remark::Over { ns, resembles_warm_up: has_fallen(story, course) && ns <= BRIEF_NS });
+        cause.resembles_warm_up = has_fallen(story, course) && ns <= BRIEF_NS;
         cause.onset_ns = Some(course.start_ns);
         cause.lasted_ns = Some(ns);
         return;
@@ -64,7 +64,7 @@ pub(crate) fn date(cause: &mut Cause<'_>, course: Course) {
     story.trend = trend(story, course);
     if course.grows && story.clue.is_timing() && matches!(baseline, Baseline::Period | Baseline::Incident) {
         story.remarks.push(Remark::Grows);
-    } else if story.contrast.is_over_time() {
+    } else if story.contrast.is_over_time() || course.is_of_newcomer {
         cause.onset_ns = Some(course.start_ns);
     }
 }

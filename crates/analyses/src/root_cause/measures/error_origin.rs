@@ -180,11 +180,6 @@ impl Failing<String> {
         (self.retried[0] * 2 > self.share.some).then(|| self.retried[1] / self.retried[0])
     }
 
-    /// The time that attempts and their pauses add to a request that has this failure.
-    pub(crate) fn retry_ms_per_request(&self) -> f64 {
-        self.retried[1] as f64 / 1e6 / self.share.affected_requests.max(1) as f64
-    }
-
     pub(crate) fn mean_failure_ns(&self) -> u64 {
         self.failed_ns / self.share.some.max(1)
     }

@@ -71,9 +71,13 @@ fn follow<'a>(
     visit(Reach { is_last: true, is_excused, ..last });
 }
 
-/// Visits the points that a span reached.
+/// Visits the points that a span reached; none if more of its calls or jobs may still be exported.
 pub(crate) fn reached<'a>(calls: &Calls<'a>, step: &Step<'a>, mut visit: impl FnMut(Reach<'a>)) {
     let (role, span) = (Role::of(step.kind), step.span);
+    if calls.watermark.precedes(span) || role == Role::Message && calls.messages.may_be_queued(span) {
+        return;
+    }
+
     let handler = (role == Role::Message).then(|| calls.messages.handler(span).or(step.callee)).flatten();
     let made = if role == Role::Message { handler.as_slice() } else { &step.children };
     let is_excused = has_reason(calls, step);

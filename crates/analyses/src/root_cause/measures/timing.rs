@@ -134,7 +134,7 @@ impl Measurement {
 pub(crate) fn measure(calls: &Calls<'_>, step: &Step<'_>) -> Option<Measurement> {
     let span = step.span;
     let is_poll = step.kind == SpanKind::Client && calls.family.shared(span).len() > 0;
-    if !span.is_timed() || calls.account.is_idle(span) || is_poll {
+    if !span.is_timed() || calls.account.is_idle(span) || is_poll || !calls.knows_own_time(step) {
         return None;
     }
     let party = calls.party(span);

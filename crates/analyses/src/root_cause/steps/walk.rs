@@ -42,6 +42,7 @@ impl Situation {
             calls.is_origin(span),
             timing::is_typical(calls, span),
             span.is_timed(),
+            calls.knows_own_time(step),
             timing::wraps_call(calls, step),
             is_entry(calls, step),
         ];

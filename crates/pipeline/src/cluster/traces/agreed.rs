@@ -12,7 +12,7 @@ use crate::traces::selection::SelectionContrast;
 use crate::{AnalyzeOptions, Context, Filter, Inputs};
 use causet_report::outcome::{Filtered, Repair};
 use causet_traces::store::repair::{Renaming, store_of_names};
-use causet_traces::store::{SpanStore, Synopsis};
+use causet_traces::store::{SpanStore, Synopsis, Watermark};
 use serde::{Deserialize, Serialize};
 use std::borrow::Cow;
 use std::sync::Arc;
@@ -93,6 +93,7 @@ pub(super) struct Agreed {
     pub shifts: Vec<Shift>,
     /// The reference is the second.
     sides: [Side; 2],
+    watermarks: [Watermark; 2],
     pub divider: Option<Divider>,
     pub has_reference: bool,
     pub is_diff: bool,
@@ -166,11 +167,18 @@ impl Agreed {
             })?;
         let (suspect, _) = Side::new(&all[0], &suspect_filter, |own| renaming(own, &names))?;
 
+        let watermarks = [false, !shares_inputs].map(|is_reference| {
+            let splits = survey.contents.iter().filter(|split| split.is_reference == is_reference);
+            let earliest = splits.filter_map(|split| split.earliest).min();
+            Watermark::of_recording(earliest.unwrap_or(0), all[usize::from(is_reference)].latest)
+        });
+
         // Both sides have the same share, so that their rates can be compared.
         let spans = survey.contents.iter().map(|split| u128::from(split.spans)).sum::<u128>().max(1);
         Ok(Self {
             shifts: survey.shifts.clone(),
             sides: [suspect, normal],
+            watermarks,
             divider: None,
             has_reference,
             is_diff: job.is_diff,
@@ -231,6 +239,7 @@ impl Agreed {
             Some(spill) => spill.logs().join(read),
             None => WaitingLogs::default().join(read),
         };
+        store.set_watermark(self.watermarks[usize::from(is_reference)]);
         let selected = side.selected_traces(&store, task.context)?;
         let repaired = store.repaired().with_names(renaming);
         let mut preparation =

@@ -21,6 +21,8 @@ pub(super) struct Scattered {
     /// With those that no filter can select.
     read: usize,
     pub synopsis: Synopsis,
+    /// The start of its first span.
+    pub earliest: Option<u64>,
     pub ties: Ties,
 }
 
@@ -109,6 +111,7 @@ pub(super) fn scatter(
     all.spans += spans;
     all.read += store.len();
     all.synopsis.merge(Synopsis::of(store));
+    all.earliest = all.earliest.into_iter().chain(store.earliest_start()).min();
     all.ties.merge(&Ties::of(store, &options.thresholds));
     blocks
 }
