@@ -54,6 +54,16 @@ impl Expression {
         })
     }
 
+    /// Whether a span that has yet to be exported can make it seem violated.
+    #[doc(hidden)]
+    pub fn rests_on_absence(&self) -> bool {
+        any_leaf(&self.0, |leaf| {
+            matches!(name_of(leaf), "unbroken" | "service" | "operation" | "before" | "requires" | "leads_to")
+                || name_of(leaf).starts_with("per_trace.")
+                || arguments(leaf).iter().any(asks_for_relatives)
+        })
+    }
+
     /// Whether its evidence depends on [`Observed::times`].
     #[doc(hidden)]
     pub fn needs_clocks(&self) -> bool {
@@ -107,6 +117,10 @@ fn any_leaf(node: &Node, test: fn(&Node) -> bool) -> bool {
         NodeKind::Not(inner) | NodeKind::Compare(_, inner, _) => any_leaf(inner, test),
         _ => test(node),
     }
+}
+
+fn asks_for_relatives(condition: &Node) -> bool {
+    any_leaf(condition, |leaf| matches!(name_of(leaf), "parent" | "ancestor" | "child" | "descendant"))
 }
 
 fn is_trace_duration(leaf: &Node) -> bool {

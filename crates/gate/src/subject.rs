@@ -24,6 +24,8 @@ pub struct Observed<'a> {
     pub routes: &'a [String],
     /// What all traces prove about clocks, also those of other partitions.
     pub times: &'a RecordedTimes,
+    /// Requests that began at this time or later were left out, so that nothing is overdue after it.
+    pub until_ns: u64,
 }
 
 impl<'a> Observed<'a> {

@@ -2,8 +2,9 @@
 
 use crate::cli::args::{self, Configuration, Global};
 use crate::cli::limits;
+use causet_formats::input::is_backend;
 use causet_pipeline::plan::Plan;
-use causet_pipeline::{Inputs, kept};
+use causet_pipeline::{Filter, Inputs, Moment, kept};
 use causet_report::outcome::{Expectation, InputError, Report, Severity};
 
 #[derive(Clone, Debug, clap::Args)]
@@ -28,8 +29,12 @@ pub(in crate::cli) struct Arguments {
     #[cfg(feature = "collect")]
     #[command(flatten)]
     running: super::gate_run::RunArguments,
-    #[command(flatten)]
-    window: args::BackendWindow,
+    /// Judge the requests that start at this time or later, such as 2026-01-31T12:00:00Z or -10m [default for backends: an hour before --until]
+    #[arg(long, value_name = "TIME", allow_hyphen_values = true)]
+    since: Option<Moment>,
+    /// Judge the requests that start before this time; -10s leaves out those whose spans a running system has yet to export
+    #[arg(long, value_name = "TIME", allow_hyphen_values = true)]
+    until: Option<Moment>,
     #[command(flatten)]
     configuration: Configuration,
     #[command(flatten)]
@@ -53,6 +58,7 @@ impl Arguments {
     fn apply(&self, plan: &mut Plan) -> Result<Inputs, String> {
         self.fields.apply(&mut plan.loaded);
         plan.fail_on = self.fail_on.or(plan.fail_on);
+        plan.period = Filter { since: self.since, until: self.until, ..Filter::default() };
         Ok(Inputs { strict: self.strict, ignore: self.ignored.rules()?, ..Inputs::new(&self.inputs) })
     }
 }
@@ -73,7 +79,12 @@ pub(in crate::cli) fn run(args: &Arguments, global: &Global) -> Result<u8, Strin
         };
         let inputs = args.apply(&mut plan)?;
         let paths = if args.inputs.is_empty() { plan.inputs() } else { args.inputs.clone() };
-        Ok(causet_pipeline::gate(&plan, &inputs, &args.window.searching(context.clone(), &paths)?))
+        let context = context.clone().searching(&mut plan.period, &paths);
+        // Backends select the traces themselves.
+        if paths.iter().all(|path| is_backend(path)) {
+            plan.period = Filter::default();
+        }
+        Ok(causet_pipeline::gate(&plan, &inputs, &context))
     })
 }
 

@@ -104,6 +104,7 @@ impl Sightings {
             .map(|span| reader.times.end(span))
             .max_by_key(|end| (end.earliest, end.clock))
             .unwrap_or_default();
+        found.last.earliest = found.last.earliest.min(observed.until_ns);
         Ok(found)
     }
 

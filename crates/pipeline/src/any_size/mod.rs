@@ -46,7 +46,7 @@ pub fn fold_traces<S>(
         if let Some(catalog) = Catalog::of(inputs, &[], context)
             && let Some(count) = catalog.partitions(how, &temp_dir())
         {
-            let (partitions, mut data) = Partitions::new((&catalog, count), how, &temp_dir(), None)?;
+            let (mut partitions, mut data) = Partitions::new((&catalog, count), how, &temp_dir(), None)?;
             partitions.each((inputs, context), &mut data.inputs, |spans| add(&mut state, spans))?;
             return Ok((state, data));
         }

@@ -129,7 +129,7 @@ pub(crate) fn known_as(folder: &Path, input: &str) -> String {
 }
 
 impl CheckOptions {
-    pub(super) fn period_in(&self, spans: &SpanStore) -> Period {
+    pub(crate) fn period_in(&self, spans: &SpanStore) -> Period {
         let time = |moment: Moment| {
             let latest = spans.iter().map(|span| span.start()).max().unwrap_or(0);
             i64::try_from(moment.counted_from(latest)).unwrap_or(i64::MAX)

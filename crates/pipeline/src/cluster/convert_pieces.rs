@@ -153,7 +153,7 @@ fn each_piece(
     }
     let narrowed = &catalog.narrowed(&mut filter, how);
     let count = catalog.partitions(how, folder).unwrap_or(1);
-    let (partitions, mut data) = Partitions::new((catalog, count), (inputs, scale, narrowed), folder, None)?;
+    let (mut partitions, mut data) = Partitions::new((catalog, count), (inputs, scale, narrowed), folder, None)?;
     data.check_filterable()?;
     partitions.each((inputs, context), &mut data.inputs, |spans| {
         let selected = filter.selected_traces(spans, context)?;

@@ -51,7 +51,7 @@ impl Partitions {
     /// Passes each partition to `take`, with its logs and the synopsis of all, and then the related traces. Counts duplicates and
     /// joined logs in the accounts. A limit ends it early.
     pub(crate) fn each(
-        mut self,
+        &mut self,
         (inputs, context): (&Inputs, &Context),
         accounts: &mut [InputAccount],
         mut take: impl FnMut(&SpanStore) -> Result<(), String>,

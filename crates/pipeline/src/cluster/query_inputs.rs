@@ -81,7 +81,7 @@ fn query_at(
         if let Some(partitions) = catalog.partitions(how, &folder) {
             let mut tally = QueryTally::new(options)?;
             let add = |spans: &SpanStore| Ok(tally.add(spans, scale.exact_durations, context)?);
-            let (partitions, mut data) = super::Partitions::new((&catalog, partitions), how, &folder, None)?;
+            let (mut partitions, mut data) = super::Partitions::new((&catalog, partitions), how, &folder, None)?;
             partitions.each((inputs, context), &mut data.inputs, add)?;
             return Ok(tally.finish(&data, scale.exact_durations, context)?);
         }

@@ -8,8 +8,10 @@ pub(super) mod command;
 mod earlier_names;
 mod observations;
 mod paths;
+mod period;
 pub mod plan;
 pub mod presence;
+mod ragged_end;
 mod rules;
 mod selection;
 mod structure;
@@ -32,6 +34,7 @@ use causet_report::outcome::{
 use causet_traces::store::SpanStore;
 use plan::{Plan, beside, key_mode};
 use presence::{Presence, exists};
+use std::borrow::Cow;
 use std::collections::BTreeSet;
 use std::path::{Path, PathBuf};
 use toml::Spanned;
@@ -236,18 +239,27 @@ impl Run<'_> {
         self.plan.loaded.config.checks.iter().any(|check| check.inputs.is_empty())
     }
 
+    /// The requests of a group that the plan's period selects.
+    fn in_period<'s>(&self, spans: &'s SpanStore) -> Cow<'s, SpanStore> {
+        match self.plan.period.has_period() {
+            true => Cow::Owned(period::requests_in(spans, &self.plan.period.period(spans.latest_start()))),
+            false => Cow::Borrowed(spans),
+        }
+    }
+
     /// Passes on the spans of the data, or each of their partitions. Returns whether that were all.
     fn each_group(&mut self, data: &Data, mut take: impl FnMut(&Self, &SpanStore)) -> bool {
-        let Some(partitions) = self.partitions.take() else {
-            take(self, &data.spans);
+        let Some(mut partitions) = self.partitions.take() else {
+            take(self, &self.in_period(&data.spans));
             return true;
         };
         let mut accounts = std::mem::take(&mut self.report.inputs);
         let ended = partitions.each((self.inputs, self.context), &mut accounts, |spans| {
-            take(self, spans);
+            take(self, &self.in_period(spans));
             Ok(())
         });
         self.report.inputs = accounts;
+        self.partitions = Some(partitions);
         ended.map_err(|message| self.report.errors.push(spill_error(message))).is_ok()
             && self.context.stopped().is_none()
     }
@@ -313,6 +325,7 @@ impl Run<'_> {
         let (data, mut carriers) = (self.read_traces(&places, self.context), 0);
         self.unchecked_histories(&data, AMONG_TRACES);
         self.each_group(&data, |run, spans| carriers += run.unchecked_carriers(spans));
+        self.partitions = None;
         self.unchecked_operations(carriers);
     }
 

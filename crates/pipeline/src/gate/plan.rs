@@ -2,7 +2,7 @@
 
 use super::command::CommandHistories;
 use crate::check::request::absolute;
-use crate::{CheckOptions, Context, OperationOrder, clocks_within};
+use crate::{CheckOptions, Context, Filter, OperationOrder, clocks_within};
 use causet_analyses::detect::{self, Settings};
 use causet_checkers::history::Value;
 use causet_checkers::{Clocks, Shrink, models, properties};
@@ -45,6 +45,12 @@ pub struct Plan {
     pub command: CommandHistories,
     /// Whether the report becomes the baseline.
     pub writes_baseline: bool,
+    /// Its `since` and `until` select the requests to judge.
+    #[doc(hidden)]
+    pub period: Filter,
+    /// Whether the traces are those of a command that has ended.
+    #[doc(hidden)]
+    pub is_of_finished_run: bool,
 }
 
 impl std::fmt::Debug for Plan {
@@ -109,6 +115,8 @@ impl Plan {
             ignore,
             command,
             writes_baseline: false,
+            period: Filter::default(),
+            is_of_finished_run: false,
         };
         if errors.is_empty() { Ok(plan) } else { Err(errors) }
     }
@@ -130,6 +138,8 @@ impl Plan {
             let request = CheckOptions {
                 follows_workload: check.property.is_empty(),
                 seeks_all_anomalies: self.accepts_anomalies(),
+                since: self.period.since,
+                until: self.period.until,
                 ..options.clone()
             };
             (check, check.program(self.loaded.folder()).into_iter().fold(request, CheckOptions::with_program))
@@ -172,6 +182,7 @@ impl Plan {
     pub fn use_traces(&mut self, store: &str) {
         let store = path_from(&absolute(self.loaded.folder()), &absolute(Path::new(store)));
         self.loaded.config.traces.inputs = vec![Spanned::new(0..0, store)];
+        self.is_of_finished_run = true;
     }
 
     /// Whether an input of `[traces]` is a backend, a glob, or a file or folder that exists.

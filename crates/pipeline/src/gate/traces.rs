@@ -2,6 +2,7 @@
 
 use super::observations::Observations;
 use super::paths::{RoutedPaths, is_accepted_path};
+use super::ragged_end::Settled;
 use super::rules::ConfiguredRules;
 use super::selection;
 use super::structure::StructureCheck;
@@ -16,13 +17,13 @@ use crate::{Data, Filter, kept};
 use causet_analyses::compare::structure::TestRuns;
 use causet_formats::json_value;
 use causet_gate::config::Incomplete;
-use causet_gate::judge::Evaluation;
+use causet_gate::judge::{Evaluation, SyntaxError};
 use causet_gate::{self as gate, RecordedTimes, Results, TimeEvidence, baseline};
 use causet_races::RecordedRequests;
 use causet_report::outcome::detail_with_timeline;
 use causet_report::outcome::{
-    Answer, Certainty, Coverage, Doubt, Expectation, ExpectationKind, Finding, InputAccount, Judge, Report, Severity,
-    fingerprint,
+    Answer, Certainty, Coverage, Doubt, Expectation, ExpectationKind, Finding, InputAccount, InputError, Judge, Report,
+    Severity, fingerprint,
 };
 use causet_traces::calls::Family;
 use causet_traces::calls::undecided::is_outcome_key;
@@ -30,6 +31,7 @@ use causet_traces::causal::CausalOutline;
 use causet_traces::extract;
 use causet_traces::store::SpanStore;
 use std::borrow::Cow;
+use std::cell::OnceCell;
 use std::collections::BTreeSet;
 
 impl Run<'_> {
@@ -49,6 +51,11 @@ impl Run<'_> {
             requires_complete_traces: plan.loaded.config.traces.incomplete == Incomplete::Fail,
         };
 
+        let period = plan.period.period(data.spans.latest_start());
+        if period.is_empty() && plan.period.since.is_some() {
+            let message = "--since must be earlier than --until".to_owned();
+            return self.report.errors.push(InputError { path: "command line".to_owned(), position: None, message });
+        }
         let times = match self.recorded_times(data) {
             Ok(times) => times,
             Err(message) => return self.report.errors.push(spill_error(message)),
@@ -56,7 +63,7 @@ impl Run<'_> {
 
         let mut survey = Survey::default();
         let mut paths = RoutedPaths::default();
-        let mut observations = Observations { times, ..Observations::default() };
+        let mut observations = Observations::until(period.end, &times);
         let (mut overview, mut repairs, mut shown) = (None, Vec::new(), None);
         let mut structure = self.structure_check();
         let mut unseen = BlindSpots::default();
@@ -132,6 +139,11 @@ impl Run<'_> {
             return;
         }
 
+        if plan.period.has_period() && survey.extent.traces == 0 && !data.spans.has_empty_inputs() {
+            let message = "no request began between --since and --until".to_owned();
+            return self.gap(Answer::Empty, "command line".to_owned(), message);
+        }
+
         if self.wants_traces() {
             match overview {
                 Some(exact) => self.report.analysis = exact,
@@ -159,7 +171,13 @@ impl Run<'_> {
         // Expectations only count findings that are neither known nor suppressed; they can be known or suppressed
         // themselves.
         self.excuse(false);
-        self.expectations(&survey, &observations, &data.spans, worst.as_deref());
+        let settled = OnceCell::new();
+        self.expectations(&survey, &observations, data, worst.as_deref(), &settled);
+        if self.fails_on_absence()
+            && let Some(settled) = settled.get_or_init(|| self.settled(data, &observations))
+        {
+            self.qualify_findings(settled);
+        }
         self.excuse(true);
         self.doubt_entries_without_values();
         if let Some(structure) = &structure {
@@ -218,6 +236,7 @@ impl Run<'_> {
                 selected: selected.as_deref(),
                 follows_promises: request.follows_workload,
                 seeks_all_anomalies: request.seeks_all_anomalies,
+                period: request.period_in(&data.spans),
                 ..Source::default()
             };
             request.spans(&data.spans, source, self.context, &mut self.report);
@@ -335,14 +354,17 @@ impl Run<'_> {
         }
     }
 
-    /// Of the store, only the keys of the attributes are used.
-    fn expectations(
+    /// `settled` is filled if a violation may rest on spans that are yet to come.
+    fn expectations<'a>(
         &mut self,
         survey: &Survey,
-        observations: &Observations,
-        store: &SpanStore,
+        observations: &Observations<'a>,
+        data: &Data,
         worst: Option<&[Finding]>,
+        settled: &OnceCell<Option<Settled<'a>>>,
     ) {
+        // Only the keys of its attributes are used, which the store of partitions has too.
+        let store = &data.spans;
         let unread = survey.unread(self.context);
         let counts = |finding: &&Finding| self.report.excuse(&finding.fingerprint).is_none();
         let findings: Vec<Finding> = self.report.analysis.findings.iter().filter(counts).cloned().collect();
@@ -368,8 +390,8 @@ impl Run<'_> {
         let death = self.report.analysis.findings.iter().find(|finding| finding.is_downtime());
         let death = death.map(|finding| finding.title.clone());
         let all = self.plan.expectations.iter().zip(&self.plan.loaded.config.expectations).zip(&observations.evidence);
-        for ((planned, expect), evidence) in all {
-            let with = |findings: &[Finding]| {
+        for (at, ((planned, expect), evidence)) in all.enumerate() {
+            let judge = |evidence: &Result<gate::Evidence, SyntaxError>, findings: &[Finding]| {
                 planned.that.judged(
                     evidence.as_ref().map_err(Clone::clone)?,
                     Results {
@@ -382,13 +404,21 @@ impl Run<'_> {
                     },
                 )
             };
-            match with(&findings) {
+            match judge(evidence, &findings) {
                 Ok(judged) if judged.answer == Answer::Empty && !self.wants_traces() => {}
                 Ok(mut judged) => {
-                    let worst = worst.and_then(|findings| with(findings).ok());
+                    let worst = worst.and_then(|findings| judge(evidence, findings).ok());
                     if worst.is_some_and(|worst| worst.answer != judged.answer) {
                         judged.answer = Answer::Unknown;
                         judged.detail += &format!("; {}", survey.undecided.describe().unwrap_or_default());
+                    }
+                    if judged.answer == Answer::Violated
+                        && planned.that.rests_on_absence()
+                        && let Some(settled) = settled.get_or_init(|| self.settled(data, observations))
+                        && let Some(earlier) = settled.observations.evidence.get(at)
+                        && !judge(earlier, &findings).is_ok_and(|earlier| earlier.answer == Answer::Violated)
+                    {
+                        settled.qualify(&mut judged);
                     }
                     let judged = self.qualified(judged, &planned.that, store, unread.as_ref());
                     let expectation = Expectation {
