@@ -19,6 +19,9 @@ for application in bookshop clinic; do
     python3 -B benches/incidents/score_recordings.py "$causet" "testdata/$application"
 done
 
+section 'root causes: simulated systems'
+python3 -B tests/oracles/incident_oracle.py "$causet" 80117 120
+
 if [ -n "$incidents" ]; then
     section 'root causes: published incidents'
     "$causet" eval rca "$incidents"

@@ -18,6 +18,11 @@ fn outages_from_the_spans_of_clients() {
 }
 
 #[test]
+fn running_systems_and_several_incidents() {
+    run("incidents");
+}
+
+#[test]
 fn queues_late_work_and_routes() {
     run("asynchronous");
 }

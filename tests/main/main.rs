@@ -79,6 +79,7 @@ mod request_forest;
 mod robustness;
 mod root_cause;
 mod round_trips;
+mod running_systems;
 mod rust_recorder;
 mod scripts;
 mod silent_clients;
