@@ -3,7 +3,7 @@
 
 use crate::public_data;
 use causet_formats::{Reading, Source, by_id};
-use causet_lab::incidents::{Incident, Label};
+use causet_lab::incidents::{Label, RecordedIncident};
 use causet_traces::store::SpanStore;
 use serde::Deserialize;
 use serde::de::DeserializeOwned;
@@ -14,7 +14,7 @@ use std::path::Path;
 use std::sync::OnceLock;
 
 /// An incident, its known cause and its traces.
-pub type Recording = (Incident, Label, SpanStore);
+pub type Recording = (RecordedIncident, Label, SpanStore);
 
 /// The periods of a recording, each from its start to its end.
 #[derive(Deserialize)]
@@ -98,7 +98,7 @@ pub fn normal_traffic() -> Vec<(&'static str, &'static SpanStore)> {
 pub fn incidents(folder: &str) -> Vec<Recording> {
     let folder = Path::new("testdata").join(folder);
     let mut labels: BTreeMap<String, Label> = by_incident(&folder, "labels.json");
-    let recording = |(id, incident): (String, Incident)| {
+    let recording = |(id, incident): (String, RecordedIncident)| {
         let store = read(Source::open(&folder.join(&incident.file)).unwrap());
         (incident, labels.remove(&id).unwrap(), store)
     };
@@ -119,7 +119,7 @@ pub fn public_incidents() -> &'static [Recording] {
     static PUBLIC: OnceLock<[Recording; 3]> = OnceLock::new();
     let Some(folder) = public_data::path("rca") else { return &[] };
     PUBLIC.get_or_init(|| {
-        let mut incidents: BTreeMap<String, Incident> = by_incident(&folder, "cases.json");
+        let mut incidents: BTreeMap<String, RecordedIncident> = by_incident(&folder, "cases.json");
         let mut labels: BTreeMap<String, Label> = by_incident(&folder, "labels.json");
         ["ob-08-22-0427-04", "ob-08-22-0635-16", "ob-08-23-1310-08"].map(|id| {
             let (incident, label) = (incidents.remove(id).unwrap(), labels.remove(id).unwrap());

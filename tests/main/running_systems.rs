@@ -17,7 +17,7 @@ fn analyzed(spans: &[Sketch]) -> Value {
     desk.run("analyze spans.jsonl --no-config --report json").exits(0).json()
 }
 
-/// The service and the instance of each incident's cause.
+/// The service of each incident's cause.
 fn culprits(report: &Value) -> Vec<String> {
     let name = |incident: &Value| incident["cause"]["service"].as_str().unwrap().to_owned();
     report["incidents"].as_array().unwrap().iter().map(name).collect()
@@ -48,8 +48,9 @@ fn a_last_batch_that_is_missing_accuses_nobody() {
     for service in ["web", "stock"] {
         let report = analyzed(&silent_after(55, service, shop(60, |_| 20)));
         assert_eq!((&report["root_causes"], &report["findings"]), (&json!([]), &json!([])), "{service}");
-        assert_eq!(report["watermark_ns"].is_u64(), service == "web");
+        assert!(report["watermark_ns"].is_u64(), "{service}");
     }
+    assert!(analyzed(&shop(60, |_| 20)).get("watermark_ns").is_none());
 }
 
 #[test]
@@ -89,7 +90,7 @@ fn the_current_incident_comes_first_in_every_report() {
     assert_eq!(report["root_causes"][1]["end_ns"], past["end_ns"]);
     assert!(report["root_causes"][0].get("footprint").is_none());
 
-    run(&["analyze", TWO_INCIDENTS]).says_all(&["stock is the possible cause", "2. catalog (possible, over)"]);
+    run(&["analyze", TWO_INCIDENTS]).says_all(&["stock is the possible cause", "2. catalog (possible), but over"]);
     let page = unpacked(&run(&["analyze", TWO_INCIDENTS, "--report", "html"]).text);
     for part in ["Incident 1 is going on", "Incident 2 is over", "<a href=\"#cause-2\">catalog</a>", "id=\"cause-2\""] {
         assert!(page.contains(part), "{part}");
@@ -180,8 +181,8 @@ fn the_gate_takes_files_as_finished_but_not_a_store_that_is_being_written() {
 
     record(&silent_after(57, "web", shop(60, |_| 20)));
     desk.run("gate").exits(1).says("`--until -10s` leaves them out");
-    desk.run("gate --until -10s").exits(0).says("249 of 249 traces");
-    desk.run("gate --since -20s --until -10s").exits(0).says("50 of 50 traces");
+    desk.run("gate --until -10s").exits(0).says("in 250 traces");
+    desk.run("gate --since -20s --until -10s").exits(0).says("in 50 traces");
     desk.run("gate --until -1h").exits(4).says("no request began between --since and --until");
     desk.run("gate --since -10s --until -20s").exits(2).says("--since must be earlier than --until");
 
@@ -211,5 +212,5 @@ fn a_period_keeps_the_jobs_of_its_requests() {
     desk.record(&spans);
 
     desk.expect(r#"requires("order", "ship")"#).exits(0);
-    desk.run("gate --config gate.toml --since -40s --until -10s").exits(0).says("60 traces");
+    desk.run("gate --config gate.toml --since -40s --until -10s").exits(0).says("66 traces");
 }

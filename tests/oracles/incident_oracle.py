@@ -1,27 +1,30 @@
 #!/usr/bin/env python3
-"""Simulates random systems of services with known incidents or none, and compares what `analyze` and `diff` say with the truth.
+"""Simulates random systems of services with known incidents or none, and grades what `analyze` and `diff` say.
 
 usage: incident_oracle.py CAUSET SEED WORLDS [--keep DIR] [--only NUMBER] [--faults A,B] [--at-least PERCENT]
 
-Each world has its own topology, with worker pools, connection pools, timeouts, retries, replicas, a cache and a queue, so
-symptoms spread as they do in real systems. Requests arrive at random, or come back to back from a few clients, as in a load
-test. Each world also gets up to two nuisances, which are no fault and must not be blamed. It is shown in these scenes:
+Each world has its own topology, with worker pools, connection pools, timeouts, retries, replicas, a cache and a queue,
+so symptoms spread as they do in real systems. Requests arrive at random, or come back to back from a few clients, as in
+a load test. Each world also gets up to two nuisances, which are no fault and must not be blamed. It is shown in these
+scenes:
 
     alone      the fault begins, and perhaps ends, within the recording
     running    the same while the system runs: each process has yet to export its last batch of spans
     reference  the fault lasts throughout, and a healthy recording is given
     second     another incident has come and gone before the one that is going on
 
-A fault counts only if users would notice it (see `is_noticeable`). Only suspects and findings of at least medium confidence or
-severity are graded:
+A fault counts only if users would notice it (see `is_noticeable`). Only suspects and findings of at least medium
+confidence or severity are graded:
 
     cause     the first suspect is the culprit of the latest incident, or there is none in a healthy run
     earlier   the culprit of an earlier incident is a suspect too
     others    nobody else is accused, and no healthy instance
-    period    the stated onset is within three seconds of the fault's start or of its first effect, and the incident is over only if it is
+    period    the stated onset is within three seconds of the fault's start or of its first effect, and the incident is
+              over only if it is
     findings  no finding claims what the world does not have
     diff      `diff --fail-on medium` fails the faulty run, and passes the healthy one
 """
+
 import argparse
 import functools
 import gc
@@ -43,17 +46,54 @@ from typing import Any
 EPOCH_NS = 1_800_000_000 * 10**9
 SERVER, CLIENT, PRODUCER, CONSUMER = 2, 3, 4, 5
 QUEUE: dict[str, str | int] = {"messaging.system": "rabbitmq", "messaging.destination.name": "mails"}
-NAMES = "cart catalog checkout pricing stock users search billing shipping reviews ledger media".split()
-NOUNS = "items orders offers accounts quotes slots notes labels".split()
+NAMES = [
+    "cart",
+    "catalog",
+    "checkout",
+    "pricing",
+    "stock",
+    "users",
+    "search",
+    "billing",
+    "shipping",
+    "reviews",
+    "ledger",
+    "media",
+]
+NOUNS = ["items", "orders", "offers", "accounts", "quotes", "slots", "notes", "labels"]
 
 FAULTS = (
-    "slow-service", "slow-endpoint", "slow-instance", "pauses", "slow-statement", "slow-database", "slow-network", "few-workers",
-    "errors", "bad-release", "instance-down", "service-down", "service-hangs", "database-down", "more-queries", "slow-worker",
+    "slow-service",
+    "slow-endpoint",
+    "slow-instance",
+    "pauses",
+    "slow-statement",
+    "slow-database",
+    "slow-network",
+    "few-workers",
+    "errors",
+    "bad-release",
+    "instance-down",
+    "service-down",
+    "service-hangs",
+    "database-down",
+    "more-queries",
+    "slow-worker",
     "lost-worker",
-)  # fmt: skip
+)
 INSTANCE_FAULTS = ("slow-instance", "pauses", "bad-release", "instance-down", "lost-worker")
 DATABASE_FAULTS = ("slow-statement", "slow-database", "database-down")
-NUISANCES = ("other-mix", "more-traffic", "less-traffic", "rolling-restart", "rare-report", "usual-errors", "lost-spans", "skew", "drift")
+NUISANCES = (
+    "other-mix",
+    "more-traffic",
+    "less-traffic",
+    "rolling-restart",
+    "rare-report",
+    "usual-errors",
+    "lost-spans",
+    "skew",
+    "drift",
+)
 
 
 # A small discrete-event engine. A process is a generator that yields a delay in seconds, or an event to wait for.
@@ -206,10 +246,14 @@ def draw_system(rng: random.Random) -> World:
     for index in reversed(range(len(services))):
         here, below = services[index], [endpoint for other in services[index + 1 :] for endpoint in other.endpoints]
         for noun in rng.sample(NOUNS, rng.randint(3, 5) if index == 0 else rng.randint(1, 3)):
-            endpoint = Endpoint(here, f"/{here.name}/{noun}/{{id}}", math.exp(rng.uniform(math.log(0.001), math.log(0.012))))
+            endpoint = Endpoint(
+                here, f"/{here.name}/{noun}/{{id}}", math.exp(rng.uniform(math.log(0.001), math.log(0.012)))
+            )
             for _ in range(rng.randint(1, 2)):
                 if below and rng.random() < (1 if index == 0 else 0.4):
-                    callees = rng.sample(below, min(len(below), rng.choice((1, 1, 1, 2, 3) if index == 0 else (1, 1, 2))))
+                    callees = rng.sample(
+                        below, min(len(below), rng.choice((1, 1, 1, 2, 3) if index == 0 else (1, 1, 2)))
+                    )
                     endpoint.steps.append(Step("calls", callees=callees, is_optional=rng.random() < 0.15))
                 else:
                     kind = rng.choice(("query", "query", "query", "cached", "send"))
@@ -221,7 +265,11 @@ def draw_system(rng: random.Random) -> World:
     rate = 100 if clients else rng.uniform(6, 14)
 
     # Two consumers share a queue, and are up to two thirds busy, so some jobs wait although nothing is wrong.
-    jobs_per_second = rate * sum(weight * jobs_of(endpoint) for weight, endpoint in zip(mix, services[0].endpoints)) / sum(mix)
+    jobs_per_second = (
+        rate
+        * sum(weight * jobs_of(endpoint) for weight, endpoint in zip(mix, services[0].endpoints, strict=True))
+        / sum(mix)
+    )
     worker = replace(service("mailer", 1), hosts=hosts[:2])
     job_seconds = min(0.3, 2 * rng.choice((0.1, 0.3, 0.55, 0.6)) / max(jobs_per_second, 1))
     worker.endpoints = [Endpoint(worker, "mails", job_seconds, [Step("query", "mails", 0.0005)])]
@@ -259,7 +307,9 @@ def plant(world: World, kind: str, rng: random.Random) -> Fault | None:
     service = endpoint.service
     culprits = ["postgresql", "db"] if kind in DATABASE_FAULTS else [service.name]
     if kind == "slow-network":  # Spans can't tell which end of a slow link is at fault.
-        culprits += [e.service.name for e in used for step in e.steps if any(c.service is service for c in step.callees)]
+        culprits += [
+            e.service.name for e in used for step in e.steps if any(c.service is service for c in step.callees)
+        ]
     query = next((step for step in endpoint.steps if step.kind == "query"), None)
     return Fault(kind, endpoint, query, rng.randrange(len(service.hosts)), rng.uniform(1, 4), culprits)
 
@@ -296,7 +346,9 @@ class Span:
 
 @functools.cache
 def attribute(key: str, value: str | int) -> str:
-    return json.dumps({"key": key, "value": {"intValue": str(value)} if isinstance(value, int) else {"stringValue": value}})
+    return json.dumps(
+        {"key": key, "value": {"intValue": str(value)} if isinstance(value, int) else {"stringValue": value}}
+    )
 
 
 class Recording:
@@ -351,18 +403,29 @@ class Recording:
 
     def begin(self, service: Service, instance: int, parent: Span | None, name: str, kind: int) -> Span:
         is_new = self.restarted_for(service, instance) >= 0 or bool(self.hit("bad-release", service, instance))
-        resource = Resource(service.name, f"{service.name}-{'ab'[is_new]}{instance}", service.hosts[instance], ("1.4.2", "1.5.0")[is_new])
+        resource = Resource(
+            service.name,
+            f"{service.name}-{'ab'[is_new]}{instance}",
+            service.hosts[instance],
+            ("1.4.2", "1.5.0")[is_new],
+        )
         trace = parent.trace if parent else self.rng.getrandbits(128)
         return Span(resource, trace, self.rng.getrandbits(64), parent.id if parent else 0, name, kind, self.engine.now)
 
     def end(self, span: Span, attributes: dict[str, str | int], error: str | None = None) -> None:
         if "lost-spans" in self.world.nuisances and self.rng.random() < 0.01:
             return
-        start, end = (EPOCH_NS + round((time + self.offsets[span.resource.host]) * 1e9) for time in (span.start, self.engine.now))
-        listed = ",".join(itertools.starmap(attribute, (attributes | {"error.type": error} if error else attributes).items()))
+        start, end = (
+            EPOCH_NS + round((time + self.offsets[span.resource.host]) * 1e9) for time in (span.start, self.engine.now)
+        )
+        listed = ",".join(
+            itertools.starmap(attribute, (attributes | {"error.type": error} if error else attributes).items())
+        )
         parent = f"{span.parent:016x}" if span.parent else ""
-        text = f'"traceId":"{span.trace:032x}","spanId":"{span.id:016x}","parentSpanId":"{parent}","name":"{span.name}","kind":{span.kind},'
-        text += f'"startTimeUnixNano":"{start}","endTimeUnixNano":"{end}","attributes":[{listed}],"status":{{"code":{2 if error else 0}}}'
+        text = f'"traceId":"{span.trace:032x}","spanId":"{span.id:016x}","parentSpanId":"{parent}",'
+        text += f'"name":"{span.name}","kind":{span.kind},'
+        text += f'"startTimeUnixNano":"{start}","endTimeUnixNano":"{end}",'
+        text += f'"attributes":[{listed}],"status":{{"code":{2 if error else 0}}}'
         self.spans.setdefault(span.resource, []).append((self.engine.now, f"{{{text}}}"))
 
     def traffic(self) -> Process:
@@ -393,7 +456,9 @@ class Recording:
             seconds += self.draw(0.05 * self.apply(fault))
         if fault := self.hit("slow-worker", service):
             seconds *= 1.5 + self.apply(fault)
-        if (fault := self.hit("pauses", service, instance)) and (elapsed := (self.engine.now - fault.onset) % 3) < 0.2 * fault.strength:
+        if (fault := self.hit("pauses", service, instance)) and (
+            elapsed := (self.engine.now - fault.onset) % 3
+        ) < 0.2 * fault.strength:
             seconds += 0.2 * self.apply(fault) - elapsed
         if fault := self.hit("service-hangs", service):
             self.apply(fault)
@@ -447,7 +512,11 @@ class Recording:
             span = self.begin(caller, instance, parent, "GET", CLIENT)
             status = yield self.engine.within(self.engine.spawn(self.exchange(callee, span)), caller.timeout)
 
-            attributes: dict[str, str | int] = {"http.request.method": "GET", "server.address": name, "server.port": 8080}
+            attributes: dict[str, str | int] = {
+                "http.request.method": "GET",
+                "server.address": name,
+                "server.port": 8080,
+            }
             attributes["url.full"] = f"http://{name}:8080{callee.route.format(id=self.rng.randrange(500_000, 501_000))}"
             attributes |= {"http.response.status_code": status} if status else {}
             self.end(span, attributes, {200: None, 500: "500", 0: "ECONNREFUSED", None: "timeout"}[status])
@@ -480,7 +549,11 @@ class Recording:
         yield 0.0005 if is_down else seconds
 
         text = f"SELECT id, body FROM {step.table} WHERE id = $1"
-        self.end(span, {"db.system.name": "postgresql", "server.address": "db", "db.query.text": text}, "ECONNREFUSED" if is_down else None)
+        self.end(
+            span,
+            {"db.system.name": "postgresql", "server.address": "db", "db.query.text": text},
+            "ECONNREFUSED" if is_down else None,
+        )
         connections.release()
         return not is_down
 
@@ -521,7 +594,9 @@ class Recording:
                 keys = ("service.name", "service.instance.id", "host.name", "service.version")
                 attributes = ",".join(map(attribute, keys, vars(resource).values()))
                 listed = ",".join(text for end, text in spans if end < flushed)
-                file.write(f'{{"resourceSpans":[{{"resource":{{"attributes":[{attributes}]}},"scopeSpans":[{{"spans":[{listed}]}}]}}]}}\n')
+                file.write(
+                    f'{{"resourceSpans":[{{"resource":{{"attributes":[{attributes}]}},"scopeSpans":[{{"spans":[{listed}]}}]}}]}}\n'
+                )
         return path
 
     def between(self, start: float, end: float) -> list[Request]:
@@ -535,9 +610,9 @@ Grades = dict[str, str | None]  # For each aspect that applies: what is wrong, o
 
 
 def is_noticeable(normal: list[Request], faulty: list[Request], factor: float = 2, share: float = 0.05) -> bool:
-    """Whether some route with 30 requests on each side fails `share` more often, or its median or p90 is `factor` times as long.
+    """Whether some route with 30 requests on each side fails `share` more often, or is `factor` times as slow.
 
-    Jobs wait by chance, so they must take three times as long as that.
+    Its median or p90 counts. Jobs wait by chance, so they must take three times as long as that.
     """
     for route in {request.route for request in faulty}:
         sides = [[request for request in side if request.route == route] for side in (normal, faulty)]
@@ -584,7 +659,11 @@ def period_mistake(world: World, fault: Fault, cause: Json) -> str | None:
 
 def accuses_wrongly(cause: Json, faults: list[Fault]) -> bool:
     guilty = [fault for fault in faults if cause["service"] in fault.culprits]
-    named = [name for name in str(cause.get("instance") or "").replace(",", " ").split() if name.startswith(f"{cause['service']}-")]
+    named = [
+        name
+        for name in str(cause.get("instance") or "").replace(",", " ").split()
+        if name.startswith(f"{cause['service']}-")
+    ]
     instances = [str(fault.instance) if fault.kind in INSTANCE_FAULTS else "012" for fault in guilty]
     return not guilty or any(all(name[-1] not in own for own in instances) for name in named)
 
@@ -592,7 +671,9 @@ def accuses_wrongly(cause: Json, faults: list[Fault]) -> bool:
 def grade(world: World, faults: list[Fault], report: Json) -> Grades:
     suspects = [cause for cause in report.get("root_causes", []) if cause["confidence"] != "low"]
     rules = {finding["rule"] for finding in report["findings"] if finding["severity"] in ("medium", "high", "critical")}
-    grades: Grades = {"findings": ", ".join(sorted(rule for rule in rules if lacks_ground(world, faults, rule))) or None}
+    grades: Grades = {
+        "findings": ", ".join(sorted(rule for rule in rules if lacks_ground(world, faults, rule))) or None
+    }
     if not faults:
         return grades | {"cause": f"false positive: {suspects[0]['service']}" if suspects else None}
 
@@ -631,11 +712,17 @@ def try_world(causet: str, seed: str, kinds: list[str], folder: Path) -> Generat
     def record(faults: list[Fault], turn: float) -> Recording | None:
         """A recording, if each fault is noticeable."""
         recording = Recording(world, rng.getrandbits(32), faults, turn)
-        return recording if all(is_noticeable(normal.requests, recording.between(f.onset, f.recovery)) for f in faults) else None
+        return (
+            recording
+            if all(is_noticeable(normal.requests, recording.between(f.onset, f.recovery)) for f in faults)
+            else None
+        )
 
     def trial(scene: str, recording: Recording, *options: str | Path) -> Trial:
         file = recording.write(folder / f"{scene}.jsonl", is_running=scene == "running")
-        output = subprocess.run([causet, "analyze", file, *options, "--no-config", "--report", "json"], capture_output=True, check=True)
+        output = subprocess.run(
+            [causet, "analyze", file, *options, "--no-config", "--report", "json"], capture_output=True, check=True
+        )
         return Trial(scene, world, recording.faults, grade(world, recording.faults, json.loads(output.stdout)))
 
     recovery = onset + world.seconds * rng.choice((0.2, math.inf, math.inf))
@@ -652,7 +739,10 @@ def try_world(causet: str, seed: str, kinds: list[str], folder: Path) -> Generat
         yield compared
 
     if fault and (first := plant(world, rng.choice(kinds), rng)) and not set(first.culprits) & set(fault.culprits):
-        both = [replace(first, onset=world.seconds * 0.2, recovery=world.seconds * 0.4), replace(fault, onset=world.seconds * 0.7)]
+        both = [
+            replace(first, onset=world.seconds * 0.2, recovery=world.seconds * 0.4),
+            replace(fault, onset=world.seconds * 0.7),
+        ]
         if recording := record(both, turn):
             yield trial("second", recording)
 
@@ -665,7 +755,9 @@ def main() -> int:
     parser.add_argument("--keep", type=Path, help="where the recordings of each world stay")
     parser.add_argument("--only", type=int, help="the number of one world")
     parser.add_argument("--faults", type=lambda text: text.split(","), default=list(FAULTS))
-    parser.add_argument("--at-least", type=float, default=0, help="fail if a lower percentage of the scenes is wholly right")
+    parser.add_argument(
+        "--at-least", type=float, default=0, help="fail if a lower percentage of the scenes is wholly right"
+    )
     args = parser.parse_args()
 
     gc.set_threshold(500_000)  # A recording is many small objects that all stay alive.
@@ -677,12 +769,17 @@ def main() -> int:
             folder.mkdir(parents=True, exist_ok=True)
             for trial in try_world(args.causet, f"{args.seed}/{number}", args.faults, folder):
                 mistakes = {aspect: mistake for aspect, mistake in trial.grades.items() if mistake}
-                rows = {f"{'faulty' if trial.faults else 'healthy'} {trial.scene}, {aspect}": aspect not in mistakes for aspect in trial.grades}
+                rows = {
+                    f"{'faulty' if trial.faults else 'healthy'} {trial.scene}, {aspect}": aspect not in mistakes
+                    for aspect in trial.grades
+                }
                 for row, is_right in (rows | {"wholly right": not mistakes}).items():
                     total[row] += 1
                     right[row] += is_right
                 if mistakes:
-                    truth = ", then ".join(f"{fault.kind} in {fault.culprits[0]}" for fault in trial.faults) or "healthy"
+                    truth = (
+                        ", then ".join(f"{fault.kind} in {fault.culprits[0]}" for fault in trial.faults) or "healthy"
+                    )
                     setting = ", ".join(trial.world.nuisances + ["back to back"] * bool(trial.world.clients))
                     said = "; ".join(f"{aspect}: {mistake}" for aspect, mistake in mistakes.items())
                     print(f"world {number} {trial.scene} ({truth}; {setting or 'plain'}): {said}", flush=True)

@@ -57,11 +57,7 @@ impl Expression {
     /// Whether a span that has yet to be exported can make it seem violated.
     #[doc(hidden)]
     pub fn rests_on_absence(&self) -> bool {
-        any_leaf(&self.0, |leaf| {
-            matches!(name_of(leaf), "unbroken" | "service" | "operation" | "before" | "requires" | "leads_to")
-                || name_of(leaf).starts_with("per_trace.")
-                || arguments(leaf).iter().any(asks_for_relatives)
-        })
+        rests_on_absence(&self.0)
     }
 
     /// Whether its evidence depends on [`Observed::times`].
@@ -116,6 +112,22 @@ fn any_leaf(node: &Node, test: fn(&Node) -> bool) -> bool {
         NodeKind::Or(parts) | NodeKind::And(parts) => parts.iter().any(|part| any_leaf(part, test)),
         NodeKind::Not(inner) | NodeKind::Compare(_, inner, _) => any_leaf(inner, test),
         _ => test(node),
+    }
+}
+
+fn rests_on_absence(node: &Node) -> bool {
+    match &node.kind {
+        NodeKind::Or(parts) | NodeKind::And(parts) => parts.iter().any(rests_on_absence),
+        // More spans can't undo that there are too many.
+        NodeKind::Compare(Operator::Less | Operator::AtMost, metric, _) => {
+            arguments(metric).iter().any(asks_for_relatives)
+        }
+        NodeKind::Not(inner) | NodeKind::Compare(_, inner, _) => rests_on_absence(inner),
+        _ => {
+            matches!(name_of(node), "unbroken" | "service" | "operation" | "before" | "requires" | "leads_to")
+                || name_of(node).starts_with("per_trace.")
+                || arguments(node).iter().any(asks_for_relatives)
+        }
     }
 }
 

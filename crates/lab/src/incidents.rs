@@ -11,7 +11,7 @@ use std::collections::{BTreeMap, BTreeSet};
 
 /// The description of an incident, from `cases.json`.
 #[derive(Clone, Debug, Deserialize)]
-pub struct Incident {
+pub struct RecordedIncident {
     /// The file with the traces, relative to the folder.
     pub file: String,
     /// The name of the observed system.
@@ -66,7 +66,7 @@ const SEARCHED: usize = 60;
 /// How often the traces of an incident are split into random halves, and those of a normal period are shuffled.
 const HALVES: u64 = 10;
 
-impl Incident {
+impl RecordedIncident {
     /// The suspects of an incident.
     pub fn suspects(&self, store: &SpanStore) -> Vec<RootCause> {
         let [normal, now] = self.traffic(store, &Family::new(store));
@@ -211,7 +211,7 @@ impl Accuracy {
     }
 
     /// The accuracy overall, by system and by kind of fault; last, the incidents that are hardly visible in traces.
-    pub fn table(judged: &[(&Incident, &Label, Placing)]) -> Vec<(String, Self)> {
+    pub fn table(judged: &[(&RecordedIncident, &Label, Placing)]) -> Vec<(String, Self)> {
         let mut groups: BTreeMap<(u8, String), Vec<Placing>> = BTreeMap::new();
         for (incident, label, placing) in judged {
             let names = match label.core {

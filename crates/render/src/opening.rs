@@ -5,8 +5,8 @@
 
 use crate::numbers::{clock, count, counted, duration};
 use crate::outcome::{
-    Analysis, Confidence, Finding, Harm, HarmEffect, Incident, PathStep, Report, RequestCost, RootCause, ServerFault,
-    Severity, SlowTrace, Tables, Waterfall, WaterfallRow,
+    Analysis, Confidence, Finding, HarmEffect, Incident, IncidentHarm, PathStep, Report, RequestCost, RootCause,
+    ServerFault, Severity, SlowTrace, Tables, Waterfall, WaterfallRow,
 };
 
 /// The most requests, or parts of a critical path, that are named.
@@ -231,7 +231,7 @@ pub(crate) fn when(report: &Report, start_ns: Option<u64>, end_ns: Option<u64>) 
 
 /// Such as "120 of 300 `GET /cart` requests were slow".
 pub(crate) fn harm(incident: &Incident) -> Option<String> {
-    let Harm { service, operation, unit, effect, harmed, of } = incident.harm.as_ref()?;
+    let IncidentHarm { service, operation, unit, effect, harmed, of } = incident.harm.as_ref()?;
     let number = of.map_or_else(|| count(*harmed), |all| format!("{} of {}", count(*harmed), count(all)));
     let plural = if of.unwrap_or(*harmed) == 1 { "" } else { "s" };
     let were = if *harmed == 1 { "was" } else { "were" };

@@ -4,7 +4,7 @@ use crate::cli::args::Global;
 use crate::cli::ids::Ids;
 use crate::cli::output::print;
 use crate::cli::{exit, limits};
-use causet_lab::incidents::{Accuracy, Incident, Label, Placing, searched};
+use causet_lab::incidents::{Accuracy, Label, Placing, RecordedIncident, searched};
 use causet_lab::locate::{FAULTS, analyzed, faulty_run};
 use causet_pipeline::{self as pipeline, Context, Inputs};
 use causet_report::outcome::{Confidence, RootCause};
@@ -109,7 +109,7 @@ fn simulated(systems: &[&'static dyn System], seeds: u64, misses: bool, with_eve
 }
 
 fn incidents(folder: &Path, misses: bool, context: &Context) -> Result<u8, String> {
-    let incidents: BTreeMap<String, Incident> = read(folder, "cases.json")?;
+    let incidents: BTreeMap<String, RecordedIncident> = read(folder, "cases.json")?;
     let labels: BTreeMap<String, Label> = read(folder, "labels.json")?;
     let (mut judged, mut text) = (Vec::new(), String::new());
     // By confidence, from medium on: the first suspects that are right, and all.
@@ -154,7 +154,12 @@ fn incidents(folder: &Path, misses: bool, context: &Context) -> Result<u8, Strin
 }
 
 /// What was ranked or reported wrongly.
-fn wrong(text: &mut String, id: &str, (incident, label, placing): (&Incident, &Label, Placing), spans: &SpanStore) {
+fn wrong(
+    text: &mut String,
+    id: &str,
+    (incident, label, placing): (&RecordedIncident, &Label, Placing),
+    spans: &SpanStore,
+) {
     if placing.place > 1.0 {
         put!(text, "{id}: {} ({}) is number {}", label.service, label.fault, placing.place);
     }

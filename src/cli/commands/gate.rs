@@ -2,7 +2,6 @@
 
 use crate::cli::args::{self, Configuration, Global};
 use crate::cli::limits;
-use causet_formats::input::is_backend;
 use causet_pipeline::plan::Plan;
 use causet_pipeline::{Filter, Inputs, Moment, kept};
 use causet_report::outcome::{Expectation, InputError, Report, Severity};
@@ -80,10 +79,6 @@ pub(in crate::cli) fn run(args: &Arguments, global: &Global) -> Result<u8, Strin
         let inputs = args.apply(&mut plan)?;
         let paths = if args.inputs.is_empty() { plan.inputs() } else { args.inputs.clone() };
         let context = context.clone().searching(&mut plan.period, &paths);
-        // Backends select the traces themselves.
-        if paths.iter().all(|path| is_backend(path)) {
-            plan.period = Filter::default();
-        }
         Ok(causet_pipeline::gate(&plan, &inputs, &context))
     })
 }

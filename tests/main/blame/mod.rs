@@ -468,7 +468,7 @@ fn a_speed_up_is_no_cause_and_hides_none() {
 #[test]
 fn an_incident_that_is_over_does_not_hide_a_later_one() {
     let times = |at: u64| [if (60..120).contains(&at) { 900 } else { 20 }, if at >= 180 { 90 } else { 20 }];
-    assert_eq!(services(&causes(&shop(times, |_| false))), ["price", "stock"]);
+    assert_eq!(services(&causes(&shop(times, |_| false))), ["stock", "price"]);
 }
 
 #[test]

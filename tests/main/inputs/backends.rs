@@ -270,7 +270,7 @@ fn a_gate_passes_only_on_a_whole_window() {
     folder.run("gate --config strict.toml").exits(1);
     folder.run("gate --config sample.toml").exits(3).says("an even sample");
     folder.run("gate --config accepted.toml").exits(0).says("an even sample");
-    folder.run("gate --config whole.toml --since -10m whole.toml").exits(2).says("no input is one");
+    folder.run("races --no-config --since -10m whole.toml").exits(2).says("no input is one");
 }
 
 #[test]

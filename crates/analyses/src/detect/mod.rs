@@ -254,7 +254,7 @@ pub struct Tallies {
     unexamined: BTreeSet<Unexamined>,
     leaders: KnownLeaders,
     availability: Availability,
-    /// The watermark, if a span after it lacks its parent.
+    /// The watermark, if spans seem to be missing after it.
     ragged_end: Option<Watermark>,
 }
 
@@ -274,7 +274,7 @@ impl Tallies {
             || ALL.par_iter().map(|detector| (detector.tally)(view, &settings.of(detector))).collect(),
         );
         let leaders = KnownLeaders::among(view.store, &view.clusters, |_| true);
-        let ragged_end = instrumentation::orphan_spans::awaits_parents(view).then_some(view.watermark);
+        let ragged_end = instrumentation::ragged_end::is_ragged(view).then_some(view.watermark);
         Self { by_detector, leaders, ragged_end, ..servers }
     }
 

@@ -73,7 +73,10 @@ impl<'a> Request<'a> {
         // The shares stand beside the duration of the trace, and must not hide that the path covers only a part of it.
         let mut critical_path = path_steps(store, family, &path);
         let explained_ns = critical_path.iter().map(|step| step.self_ns).fold(0, u64::saturating_add);
-        if explained_ns < self.duration_ns - self.duration_ns / 10 {
+        // The poll of a worker may have begun long before the request, which needs no explanation.
+        let last_end = own.iter().map(|span| store.span(*span as usize).end()).max().unwrap_or(0);
+        let since_request_ns = self.duration_ns.min(last_end.saturating_sub(root.start()));
+        if explained_ns < since_request_ns - since_request_ns / 10 {
             critical_path.iter_mut().for_each(|step| step.share = step.self_ns as f64 / self.duration_ns as f64);
         }
 

@@ -294,12 +294,19 @@ impl Told<'_> {
     /// Whether this is the present incident, and the other is not.
     fn supersedes(&self, other: &Self) -> bool {
         !self.is_over()
-            && (other.is_over() && self.cause.is_likely() && !self.is_rare()
+            && (other.is_over() && self.harms_requests()
                 || other.is_chronic() && self.slows_requests(HIGH_SLOWDOWN) && self.baseline() == Baseline::Period
                 || other.is_rare()
                     && !self.is_rare()
                     && self.cause.is_likely()
                     && (self.is_error() || self.slows_requests(HIGH_SLOWDOWN)))
+    }
+
+    fn harms_requests(&self) -> bool {
+        match self.cause.change().shift() {
+            Some(_) => self.slows_requests(MEDIUM_SLOWDOWN),
+            None => self.cause.is_likely() && !self.is_rare(),
+        }
     }
 
     fn slows_requests(&self, factor: f64) -> bool {

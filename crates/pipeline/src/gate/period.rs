@@ -1,39 +1,38 @@
 //! The requests between `--since` and `--until`, each with all of its jobs.
 //!
-//! To cut a request from its jobs would break every rule about them. So a trace that links to an earlier one follows that trace,
-//! whenever it began itself.
+//! To cut a request from its jobs would break every rule about them. So a period has more than the traces that began in it, and
+//! never fewer.
 
-use causet_traces::store::SpanStore;
+use causet_traces::store::{SpanKind, SpanStore};
 use foldhash::HashMap;
+use std::ops::Range;
 
-/// The spans of the traces that are wanted, by position, and of the traces that continue these.
-pub(super) fn whole_requests(store: &SpanStore, is_wanted: impl Fn(usize) -> bool) -> SpanStore {
-    let starts = store.trace_starts();
-    let positions: HashMap<u128, usize> = store.traces().iter().copied().zip(0..).collect();
-
-    let mut jobs: HashMap<usize, Vec<usize>> = HashMap::default();
-    let mut is_job = vec![false; starts.len()];
-    for span in store.iter() {
-        let job = span.trace();
-        for &sender in span.links_with_context().filter_map(|link| positions.get(&link.trace_id)) {
-            if (starts[sender], sender) < (starts[job], job) {
-                jobs.entry(sender).or_default().push(job);
-                is_job[job] = true;
-            }
-        }
-    }
-
-    let mut is_kept = vec![false; starts.len()];
-    let mut next: Vec<usize> = (0..starts.len()).filter(|trace| !is_job[*trace] && is_wanted(*trace)).collect();
-    while let Some(trace) = next.pop() {
-        is_kept[trace] = true;
-        next.extend(jobs.remove(&trace).into_iter().flatten());
-    }
+/// The requests that began in a period, or have a job that did. A trace without times may have, and stays.
+pub(super) fn requests_in(store: &SpanStore, period: &Range<u64>) -> SpanStore {
+    let is_within = store.trace_starts().into_iter().map(|start| start.is_none_or(|start| period.contains(&start)));
+    let is_kept = whole_requests(store, is_within.collect());
     store.select(&store.iter().map(|span| is_kept[span.trace()]).collect::<Vec<_>>())
 }
 
-/// The requests that began in a period. A trace without times may have, and stays.
-pub(super) fn requests_in(store: &SpanStore, period: &std::ops::Range<u64>) -> SpanStore {
-    let starts = store.trace_starts();
-    whole_requests(store, |trace| starts[trace].is_none_or(|start| period.contains(&start)))
+/// Given some traces by position, also marks those whose messages they handle, and then the jobs of all these.
+pub(super) fn whole_requests(store: &SpanStore, mut is_marked: Vec<bool>) -> Vec<bool> {
+    let positions: HashMap<u128, usize> = store.traces().iter().copied().zip(0..).collect();
+    let mut senders: HashMap<usize, Vec<usize>> = HashMap::default();
+    let mut jobs: HashMap<usize, Vec<usize>> = HashMap::default();
+    // Not every library marks the span of a job as a consumer. But the link of a server only says who has called it.
+    for span in store.iter().filter(|span| !matches!(span.kind(), SpanKind::Server | SpanKind::Client)) {
+        for &sender in span.links_with_context().filter_map(|link| positions.get(&link.trace_id)) {
+            senders.entry(span.trace()).or_default().push(sender);
+            jobs.entry(sender).or_default().push(span.trace());
+        }
+    }
+
+    for mut neighbors in [senders, jobs] {
+        let mut next: Vec<usize> = (0..is_marked.len()).filter(|trace| is_marked[*trace]).collect();
+        while let Some(trace) = next.pop() {
+            is_marked[trace] = true;
+            next.extend(neighbors.remove(&trace).into_iter().flatten());
+        }
+    }
+    is_marked
 }

@@ -138,8 +138,6 @@ impl Plan {
             let request = CheckOptions {
                 follows_workload: check.property.is_empty(),
                 seeks_all_anomalies: self.accepts_anomalies(),
-                since: self.period.since,
-                until: self.period.until,
                 ..options.clone()
             };
             (check, check.program(self.loaded.folder()).into_iter().fold(request, CheckOptions::with_program))

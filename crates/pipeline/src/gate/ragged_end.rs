@@ -41,15 +41,12 @@ impl Settled<'_> {
 impl Run<'_> {
     /// Reads the traces once more, so it is only called after a violation. Nothing if the recording has no ragged end.
     pub(super) fn settled<'a>(&self, data: &Data, judged: &Observations<'a>) -> Option<Settled<'a>> {
-        let is_live = self.report.inputs.iter().any(is_live);
-        let mut watermark = Watermark::of_recording(judged.earliest_ns?, data.spans.latest_start());
-        if is_live {
-            let now = Watermark::running_at(self.context.now().as_nanos() as u64);
-            watermark = std::cmp::min_by_key(watermark, now, |watermark| watermark.ns());
-        } else if self.plan.is_of_finished_run {
-            return None;
-        }
-        if watermark.ns() >= judged.until_ns || watermark.ns() >= data.spans.latest_start() {
+        let latest_ns = data.spans.latest_start();
+        let spans = self.report.inputs.iter().map(|input| input.spans).sum();
+        let running = Watermark::running_at(latest_ns.max(self.context.now().as_nanos() as u64));
+        let is_live = running.ns() < latest_ns && self.report.inputs.iter().any(is_live);
+        let watermark = if is_live { running } else { Watermark::of_recording(spans, judged.earliest_ns?, latest_ns) };
+        if self.plan.is_of_finished_run || watermark.ns() >= judged.until_ns.min(latest_ns) {
             return None;
         }
 
@@ -61,7 +58,8 @@ impl Run<'_> {
             let mut is_late = vec![false; repaired.traces().len()];
             repaired.iter().for_each(|span| is_late[span.trace()] |= watermark.precedes(span));
 
-            let store = whole_requests(&repaired, |trace| !is_late[trace]);
+            let is_late = whole_requests(&repaired, is_late);
+            let store = repaired.select(&repaired.iter().map(|span| !is_late[span.trace()]).collect::<Vec<_>>());
             let graph = CausalOutline::new(&store);
             observations.add(self.plan, &store, graph.family());
             let view = View::until(&store, &graph, &self.plan.thresholds, self.context.stop()).of_finished_traces();
@@ -92,7 +90,7 @@ impl Run<'_> {
             let failing =
                 self.report.analysis.findings.iter().filter(is_of_rule).filter(|of| self.is_failing_absence(of));
             let late: Vec<String> = failing.map(|finding| finding.fingerprint.clone()).collect();
-            if late.is_empty() || settled.findings.iter().any(|finding| finding.rule == rule) {
+            if late.is_empty() || settled.findings.iter().filter(is_of_rule).any(|of| self.is_failing_absence(of)) {
                 continue;
             }
 

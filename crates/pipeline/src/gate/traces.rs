@@ -13,7 +13,7 @@ use crate::inputs::proviso::Proviso;
 use crate::inputs::repair::{defects_of, repairs_of};
 use crate::survey::{Baseline, Policy, Purpose, Scope, Survey};
 use crate::traces::races::RaceOptions;
-use crate::{Data, Filter, kept};
+use crate::{CheckOptions, Data, Filter, kept};
 use causet_analyses::compare::structure::TestRuns;
 use causet_formats::json_value;
 use causet_gate::config::Incomplete;
@@ -52,7 +52,7 @@ impl Run<'_> {
         };
 
         let period = plan.period.period(data.spans.latest_start());
-        if period.is_empty() && plan.period.since.is_some() {
+        if period.is_empty() && plan.period.since.is_some() && !data.spans.has_empty_inputs() {
             let message = "--since must be earlier than --until".to_owned();
             return self.report.errors.push(InputError { path: "command line".to_owned(), position: None, message });
         }
@@ -141,7 +141,7 @@ impl Run<'_> {
 
         if plan.period.has_period() && survey.extent.traces == 0 && !data.spans.has_empty_inputs() {
             let message = "no request began between --since and --until".to_owned();
-            return self.gap(Answer::Empty, "command line".to_owned(), message);
+            self.gap(Answer::Empty, "command line".to_owned(), message);
         }
 
         if self.wants_traces() {
@@ -219,6 +219,11 @@ impl Run<'_> {
             _ => sources.join(", "),
         };
         let known_as = self.traces_are_known_as();
+        let Filter { since, until, .. } = self.plan.period;
+        let period = match data.spans.is_empty() {
+            true => Default::default(),
+            false => CheckOptions { since, until, ..CheckOptions::default() }.period_in(&data.spans),
+        };
         for (at, (_, request)) in self.plan.requests().enumerate().filter(|(_, (check, _))| check.inputs.is_empty()) {
             let selected = match selection::selected(&self.plan.loaded, at, &data.spans) {
                 Ok(selected) => selected,
@@ -236,7 +241,7 @@ impl Run<'_> {
                 selected: selected.as_deref(),
                 follows_promises: request.follows_workload,
                 seeks_all_anomalies: request.seeks_all_anomalies,
-                period: request.period_in(&data.spans),
+                period,
                 ..Source::default()
             };
             request.spans(&data.spans, source, self.context, &mut self.report);

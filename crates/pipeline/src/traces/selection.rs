@@ -9,7 +9,7 @@ use crate::survey::Purpose;
 use causet_analyses::compare::selection_values;
 use causet_analyses::root_cause::{self, Explained, Traffic};
 use causet_checkers::order::Sort;
-use causet_report::outcome::{Analysis, Confidence, RootCause, SelectionValue};
+use causet_report::outcome::{Analysis, Confidence, Footprint, RootCause, SelectionValue};
 use causet_report::statistics::mixed;
 use causet_traces::calls::Family;
 use causet_traces::semconv;
@@ -71,6 +71,7 @@ impl SelectionContrast {
             // A difference between traces is no incident.
             analysis.incidents.clear();
             analysis.root_causes = self.causes.root_causes;
+            analysis.root_causes.iter_mut().for_each(|cause| cause.footprint = Footprint::default());
             analysis.affected = self.causes.affected;
             analysis.compared = self.causes.compared;
             analysis.steady = false;

@@ -33,7 +33,8 @@ pub(crate) fn text(out: &mut String, report: &Report, look: &Look) {
     }
 
     let is_of_first_incident = |outage: &&Finding| {
-        analysis.incidents.first().is_none_or(|first| first.symptoms.findings.contains(&outage.fingerprint))
+        let mut incidents = analysis.incidents.iter();
+        incidents.position(|incident| incident.symptoms.findings.contains(&outage.fingerprint)).unwrap_or(0) == 0
     };
     let (leading_outages, other_outages): (Vec<_>, Vec<_>) = analysis.outages().partition(is_of_first_incident);
     outages(out, leading_outages, look);
@@ -125,12 +126,12 @@ fn outages<'a>(out: &mut String, findings: impl IntoIterator<Item = &'a Finding>
 /// A suspect after the first, with its incidents if it is likely.
 fn further_suspect(out: &mut String, report: &Report, cause: &RootCause, look: &Look) {
     let standing = match cause.confidence {
-        Confidence::Medium | Confidence::High if cause.end_ns.is_some() => "possible, over",
         _ if cause.score >= report.analysis.root_causes[0].score => "as likely",
         Confidence::Low => "unlikely",
         Confidence::Medium | Confidence::High => "possible",
     };
-    let line = format!("{}. {} ({standing}): {}", cause.rank, name(cause), cause.reason);
+    let over = if cause.end_ns.is_some() && cause.confidence > Confidence::Low { ", but over" } else { "" };
+    let line = format!("{}. {} ({standing}){over}: {}", cause.rank, name(cause), cause.reason);
     put!(out, "{}", truncated(&line, width(look)));
 
     for incident in report.analysis.incidents_of(cause).filter(|_| look.verbosity >= 0) {

@@ -21,7 +21,7 @@ pub struct Incident {
     /// When it ended; null if it is still going on.
     pub end_ns: Option<u64>,
     /// What suffered most; null if that was not counted.
-    pub harm: Option<Harm>,
+    pub harm: Option<IncidentHarm>,
     /// Null if the spans don't show it.
     pub cause: Option<Culprit>,
     /// What follows from the cause.
@@ -30,7 +30,7 @@ pub struct Incident {
 
 /// The operation that an incident harmed most often.
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize, JsonSchema)]
-pub struct Harm {
+pub struct IncidentHarm {
     /// The service that got the requests or calls, or ran the jobs.
     pub service: String,
     /// Their operation; null for all of the service.

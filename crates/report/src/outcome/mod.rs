@@ -83,7 +83,7 @@ pub use fingerprint::{fingerprint, path_from};
 pub use gate::{Excuse, ExcuseKind, Expectation, ExpectationKind, Gap, Gate, Warning, detail_with_timeline};
 #[doc(hidden)]
 pub use glance::{AffectedTraces, Breakdown, BreakdownLine, DurationPlot, ExceptionGroup, Glance, PlotCell, PlotDot};
-pub use incident::{Culprit, Harm, HarmEffect, HarmUnit, Incident, Symptoms};
+pub use incident::{Culprit, HarmEffect, HarmUnit, Incident, IncidentHarm, Symptoms};
 #[doc(hidden)]
 pub use incident::{Footprint, OutagePeriod};
 #[doc(hidden)]

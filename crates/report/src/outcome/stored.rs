@@ -2,8 +2,8 @@
 
 use super::gate::ROW_MARK;
 use super::{
-    Analysis, Bottleneck, CheckResult, Expectation, ExpectationKind, Gap, Gate, PairOutcome, Reason, RootCause,
-    Violation, WaitKind, fingerprint,
+    Analysis, Bottleneck, CheckResult, Expectation, ExpectationKind, Gap, Gate, Incident, PairOutcome, Reason,
+    RootCause, Violation, WaitKind, fingerprint,
 };
 use causet_checkers::explain::{AnomalyName, concluding_step};
 use causet_checkers::verdict::{Clause, Conclusion};
@@ -31,11 +31,20 @@ pub(super) fn gate<'de, D: Deserializer<'de>>(from: D) -> Result<Option<Gate>, D
 }
 
 pub(super) fn analysis<'de, D: Deserializer<'de>>(from: D) -> Result<Analysis, D::Error> {
-    let mut analysis = Analysis::deserialize(from)?;
+    #[derive(Deserialize)]
+    struct Stored {
+        incidents: Option<Vec<Incident>>,
+        #[serde(flatten)]
+        analysis: Analysis,
+    }
+
+    let Stored { incidents, mut analysis } = Stored::deserialize(from)?;
     let rows = analysis.tables.iter_mut().flat_map(|tables| &mut tables.critical_path);
     rows.filter(|row| row.name.is_empty()).for_each(split_label);
 
-    if analysis.incidents.is_empty() {
+    if let Some(incidents) = incidents {
+        analysis.incidents = incidents;
+    } else {
         for cause in &mut analysis.root_causes {
             cause.end_ns = cause.end_ns.or_else(|| end_of(cause));
         }

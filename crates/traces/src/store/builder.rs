@@ -182,7 +182,7 @@ impl StoreBuilder {
         store.failed.take();
         store.undecided.take();
         store.listeners.take();
-        store.watermark.take();
+        store.watermark_ns.take();
         store.strings.shrink();
         store.attributes.shrink();
         store

@@ -33,7 +33,7 @@ impl SpanStore {
         let (services, operations) = self.strings.intern_all(&names).chunks(2).map(|pair| (pair[0], pair[1])).unzip();
         let keys = self.strings.intern_all(&Vec::from_iter(synopsis.keys.iter().map(String::as_str)));
         self.whole = Some(Whole { synopsis: Arc::clone(synopsis), services, operations, keys });
-        self.watermark.take();
+        self.watermark_ns.take();
     }
 
     /// Of all spans of the inputs, if the store is an excerpt.

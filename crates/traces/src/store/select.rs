@@ -40,7 +40,7 @@ impl SpanStore {
             undecided: std::sync::OnceLock::new(),
             contradiction_fails: self.contradiction_fails,
             listeners: std::sync::OnceLock::new(),
-            watermark: self.watermark().into(),
+            watermark_ns: self.watermark().ns().into(),
             traces,
             spans,
             events,

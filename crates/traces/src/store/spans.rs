@@ -153,7 +153,7 @@ pub struct SpanStore {
     pub(crate) contradiction_fails: Option<bool>,
     /// Filled by `calls`: the spans that only listen beside the work of their parent.
     pub(crate) listeners: OnceLock<FixedBitSet>,
-    pub(super) watermark: OnceLock<super::Watermark>,
+    pub(super) watermark_ns: OnceLock<u64>,
 }
 
 /// Fields that are the same in many spans; each combination is stored once.

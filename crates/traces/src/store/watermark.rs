@@ -11,6 +11,8 @@ use serde::{Deserialize, Serialize};
 const EXPORT_DELAY_NS: u64 = 6_000_000_000;
 /// A shorter recording has only a few batches, and would lose much of its evidence. It is taken as finished.
 const MIN_RECORDING_NS: u64 = 20_000_000_000;
+/// So is a file with a few chosen traces, however far apart they are.
+const MIN_RECORDING_SPANS: u64 = 100;
 
 /// All spans that ended until this time have been exported.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
@@ -28,8 +30,8 @@ impl Watermark {
 
     /// That of a recording whose spans start between two times. A process that falls silent does not hold it back, so its
     /// missing spans become evidence once the others have gone on.
-    pub fn of_recording(earliest_ns: u64, latest_ns: u64) -> Self {
-        if latest_ns.saturating_sub(earliest_ns) < MIN_RECORDING_NS {
+    pub fn of_recording(spans: u64, earliest_ns: u64, latest_ns: u64) -> Self {
+        if spans < MIN_RECORDING_SPANS || latest_ns.saturating_sub(earliest_ns) < MIN_RECORDING_NS {
             Self::FINISHED
         } else {
             Self::running_at(latest_ns)
@@ -53,13 +55,15 @@ impl SpanStore {
     #[doc(hidden)]
     #[inline]
     pub fn watermark(&self) -> Watermark {
-        *self.watermark.get_or_init(|| Watermark::of_recording(self.earliest_start().unwrap_or(0), self.latest_start()))
+        let of_spans =
+            || Watermark::of_recording(self.len() as u64, self.earliest_start().unwrap_or(0), self.latest_start()).0;
+        Watermark(*self.watermark_ns.get_or_init(of_spans))
     }
 
     /// Gives a partition the watermark of all spans.
     #[doc(hidden)]
     pub fn set_watermark(&mut self, watermark: Watermark) {
-        self.watermark = watermark.into();
+        self.watermark_ns = watermark.0.into();
     }
 
     /// The start of the first span that has one. O(spans).

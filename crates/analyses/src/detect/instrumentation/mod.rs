@@ -4,3 +4,4 @@ pub(super) mod broken_propagation;
 pub(super) mod clock_disagreement;
 pub(super) mod clock_skew;
 pub(super) mod orphan_spans;
+pub(super) mod ragged_end;

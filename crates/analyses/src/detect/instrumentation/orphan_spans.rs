@@ -2,7 +2,7 @@
 
 use crate::detect::prelude::*;
 use crate::statistics::grouped;
-use crate::store::{SpanKind, StoredSpan, Watermark};
+use crate::store::{SpanKind, StoredSpan};
 
 /// The detector.
 pub(crate) const DETECTOR: Detector = Detector {
@@ -40,11 +40,6 @@ fn judge(tally: &Tally, _: &Tally, thresholds: &Thresholds) -> Vec<Finding> {
         let severity = if lost < thresholds.get("few") { Severity::Low } else { by_share(share, thresholds) };
         (lost >= thresholds.get("least-spans").max(1.0)).then_some((severity, title, evidence))
     })
-}
-
-/// Whether a span lacks a parent that may not have been exported yet.
-pub(in crate::detect) fn awaits_parents(view: &View<'_>) -> bool {
-    view.watermark != Watermark::FINISHED && orphans(view).into_iter().any(|span| view.watermark.precedes(span))
 }
 
 /// Spans whose parent is missing. Not included is the entry span of a trace whose caller is not instrumented: the only

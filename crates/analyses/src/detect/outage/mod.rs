@@ -11,8 +11,8 @@ pub use calls::Availability;
 
 use super::group::evidence;
 use causet_report::outcome::{
-    Analysis, Confidence, Finding, Footprint, Harm, HarmEffect, HarmUnit, Incident, OutagePeriod, RootCause, Severity,
-    SpanRef, Symptoms, fingerprint,
+    Analysis, Confidence, Finding, Footprint, HarmEffect, HarmUnit, Incident, IncidentHarm, OutagePeriod, RootCause,
+    Severity, SpanRef, Symptoms, fingerprint,
 };
 use causet_report::registry::Entry;
 use causet_report::units::{counted, show_duration};
@@ -205,7 +205,14 @@ fn incident(service: &Service<'_>, downtime: &Downtime<'_>) -> Incident {
     Incident {
         start_ns: Some(downtime.period.start),
         end_ns: downtime.recovery.map(|_| downtime.period.end),
-        harm: Some(Harm { service, operation: None, unit: HarmUnit::Call, effect, harmed: calls, of: Some(calls) }),
+        harm: Some(IncidentHarm {
+            service,
+            operation: None,
+            unit: HarmUnit::Call,
+            effect,
+            harmed: calls,
+            of: Some(calls),
+        }),
         ..Incident::default()
     }
 }

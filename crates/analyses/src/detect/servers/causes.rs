@@ -5,8 +5,8 @@
 
 use super::KnownLeaders;
 use causet_report::outcome::{
-    Analysis, CallChange, ChangeKind, Changes, Confidence, Finding, Footprint, Harm, HarmEffect, HarmUnit, Incident,
-    RootCause, ServerAccount, ServerFault, Severity,
+    Analysis, CallChange, ChangeKind, Changes, Confidence, Finding, Footprint, HarmEffect, HarmUnit, Incident,
+    IncidentHarm, RootCause, ServerAccount, ServerFault, Severity,
 };
 
 /// The maximum number of faults that are causes. All of them are findings.
@@ -119,7 +119,7 @@ fn is_beyond(account: &ServerAccount, fault: &ServerFault, change: &RootCause) -
     is_elsewhere(fault, change.instance.as_deref()) && (is_brief || change.fault.as_deref() == Some("cpu"))
 }
 
-/// Whether the cluster kept a fault and its symptom from the clients. Harm is measured against the rest of the same run, so it
+/// Whether the cluster kept a fault and its symptom from the clients. IncidentHarm is measured against the rest of the same run, so it
 /// says nothing about a change since a reference, or about requests that fail at other times too.
 fn is_masked(account: &ServerAccount, fault: &ServerFault, symptom: &RootCause) -> bool {
     let has_clients = !account.slowest_ns.is_empty();
@@ -226,7 +226,7 @@ fn is_background(account: &ServerAccount, suspect: &RootCause) -> bool {
 }
 
 fn cause(fault: &ServerFault, score: f64) -> RootCause {
-    let harm = (fault.harmed > 0).then(|| Harm {
+    let harm = (fault.harmed > 0).then(|| IncidentHarm {
         service: fault.service.clone(),
         operation: None,
         unit: HarmUnit::Request,

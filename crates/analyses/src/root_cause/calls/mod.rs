@@ -49,8 +49,10 @@ pub(super) struct Calls<'a> {
     /// Whether spans inside of a process count as calls because they failed, while those that succeed do not.
     pub has_failing_leaves: bool,
     pub watermark: Watermark,
-    /// Service and name of the spans that have a callee in any trace.
-    callers: BTreeSet<[Sym; 2]>,
+    /// The recorded operations that have a callee in any trace.
+    callers: BTreeSet<Operation<Sym>>,
+    /// Those whose callees, or those of their calls, seem to be missing after the watermark.
+    ragged: BTreeSet<Operation<Sym>>,
     own_work: OwnWork<'a>,
     /// By trace and resource: the processes that have lost a span, as when a cancelled task never ends its own.
     torn: HashSet<[usize; 2]>,
@@ -142,6 +144,7 @@ impl<'a> Calls<'a> {
             callee: Vec::new(),
             watermark: store.watermark(),
             callers: BTreeSet::new(),
+            ragged: BTreeSet::new(),
             own_work: OwnWork::new(store, all_spans),
             torn: (all_spans.orphans(store))
                 .filter(|orphan| matches!(orphan.kind(), SpanKind::Internal | SpanKind::Client))
@@ -155,6 +158,7 @@ impl<'a> Calls<'a> {
         };
         calls.callee = callees(&calls);
         calls.callers = known.map_or_else(|| callers(&calls), |known| known.callers.clone());
+        calls.ragged = known.map_or_else(|| ragged(&calls), |known| known.ragged.clone());
         calls.targets = Targets::new(&calls, known.map(|known| &known.reached));
         calls
     }
@@ -269,6 +273,11 @@ impl<'a> Calls<'a> {
         Operation { service: span.service(), name: self.names.work(span), peer: self.names.peer(span).address }
     }
 
+    /// The same by the name of the span, which is equal in all partitions. The peer tells `GET` of HTTP from that of Redis.
+    fn recorded_operation(&self, span: StoredSpan<'_>) -> Operation<Sym> {
+        Operation { name: span.name(), ..self.operation(span) }
+    }
+
     /// The time in which a span waited for none of its calls or jobs, nor for their next attempt.
     #[inline]
     pub(super) fn own_time(&self, span: StoredSpan<'_>) -> u64 {
@@ -278,22 +287,27 @@ impl<'a> Calls<'a> {
     /// Whether that time is the span's own, and not that of a child which is lost or has yet to be exported.
     #[inline]
     pub(super) fn knows_own_time(&self, step: &Step<'_>) -> bool {
-        let span = step.span;
-        if step.kind != SpanKind::Client {
-            return !self.may_await_callee(span) && !self.own_work.may_be_of_orphan(span);
-        }
+        !self.may_lack_callee(step.span)
+            && (step.kind == SpanKind::Client || !self.own_work.may_be_of_orphan(step.span))
+    }
 
+    /// Whether a span is of a kind that has callees, and ends too late for them to have been exported. A client span has only one.
+    #[inline]
+    fn may_lack_callee(&self, span: StoredSpan<'_>) -> bool {
         // An orphan may have been taken for the callee, although the spans between the two are yet to come.
         let has_its_parent = |callee: StoredSpan<'_>| {
             self.all_spans.parent(callee.index()).is_some_and(|parent| self.store.span(parent).id() == callee.parent())
         };
-        !self.may_await_callee(span) || step.callee.is_some_and(has_its_parent)
+        self.watermark.precedes(span)
+            && self.callers.contains(&self.recorded_operation(span))
+            && !(self.family.kind(span) == SpanKind::Client && self.callee(span).is_some_and(has_its_parent))
     }
 
-    /// Whether a span is of a kind that has callees, and ends too late for them to have been exported.
+    /// Whether the calls of a span can't be counted yet. That is decided for its whole operation, since the spans that call nobody
+    /// are always complete, and would seem to have become more frequent.
     #[inline]
-    fn may_await_callee(&self, span: StoredSpan<'_>) -> bool {
-        self.watermark.precedes(span) && self.callers.contains(&[span.service(), span.name()])
+    pub(super) fn is_at_ragged_end(&self, span: StoredSpan<'_>) -> bool {
+        self.watermark.precedes(span) && self.ragged.contains(&self.recorded_operation(span))
     }
 
     /// Whether a callee has answered with an error, and has yet to export the span that shows where it began. A gateway may
@@ -303,7 +317,7 @@ impl<'a> Calls<'a> {
 
         call.kind() == SpanKind::Client
             && self.callee(call).is_none()
-            && self.may_await_callee(call)
+            && self.may_lack_callee(call)
             && self.failures.http_codes(call).any(|code| code >= 500 && !GATEWAY_ERRORS.contains(&code))
     }
 
@@ -344,13 +358,20 @@ fn callees(calls: &Calls<'_>) -> Vec<Option<NonZeroU32>> {
     callees
 }
 
-/// Service and name of the spans that have a callee.
-fn callers(calls: &Calls<'_>) -> BTreeSet<[Sym; 2]> {
+/// The recorded operations of the spans that have a callee.
+fn callers(calls: &Calls<'_>) -> BTreeSet<Operation<Sym>> {
     let mut has_callee = vec![false; calls.declared.len()];
     for span in calls.store.iter().filter(|span| calls.callee[span.index()].is_some()) {
         has_callee[calls.classes.of(span)] = true;
     }
 
     let classes = calls.classes.firsts(calls.store).zip(has_callee);
-    classes.filter(|(_, has_callee)| *has_callee).map(|(span, _)| [span.service(), span.name()]).collect()
+    classes.filter(|(_, has_callee)| *has_callee).map(|(span, _)| calls.recorded_operation(span)).collect()
+}
+
+/// The recorded operations of the spans that may lack a callee, and of the visits that these are calls of.
+fn ragged(calls: &Calls<'_>) -> BTreeSet<Operation<Sym>> {
+    let incomplete = calls.store.iter().filter(|span| calls.may_lack_callee(*span));
+    let with_visits = incomplete.flat_map(|span| calls.family.upwards(span).take(2));
+    with_visits.map(|span| calls.recorded_operation(span)).collect()
 }

@@ -17,7 +17,8 @@ pub struct Setting<T: Ord = String> {
     pub(crate) processes: BTreeSet<Party<T>>,
     pub(crate) clusters: BTreeSet<T>,
     pub(crate) transits: Transits<T>,
-    pub(crate) callers: BTreeSet<[T; 2]>,
+    pub(crate) callers: BTreeSet<Operation<T>>,
+    pub(crate) ragged: BTreeSet<Operation<T>>,
     pub(crate) reached: BTreeMap<Operation<T>, Reached<T>>,
     /// Whether a sampler has stated its chances.
     pub(crate) has_weights: bool,
@@ -34,7 +35,8 @@ impl<T: Ord> Setting<T> {
             processes: self.processes.into_iter().map(|process| process.map(of)).collect(),
             clusters: self.clusters.into_iter().map(of).collect(),
             transits: self.transits.map(of),
-            callers: self.callers.into_iter().map(|names| names.map(of)).collect(),
+            callers: self.callers.into_iter().map(|operation| operation.map(of)).collect(),
+            ragged: self.ragged.into_iter().map(|operation| operation.map(of)).collect(),
             reached: self.reached.into_iter().map(|(call, reached)| (call.map(of), reached.map(of))).collect(),
             has_weights: self.has_weights,
             rungs: self.rungs,
@@ -71,6 +73,7 @@ impl Setting {
             clusters: calls.parties.clusters.clone(),
             transits: calls.messages.transits.clone(),
             callers: calls.callers.clone(),
+            ragged: calls.ragged.clone(),
             reached: calls.targets.by_operation.clone(),
             has_weights: calls.has_weights(),
             has_failing_leaves: calls.has_failing_leaves,
@@ -83,6 +86,7 @@ impl Setting {
         self.clusters.extend(other.clusters);
         self.transits.merge(other.transits);
         self.callers.extend(other.callers);
+        self.ragged.extend(other.ragged);
         add_all(&mut self.reached, other.reached, |call| call, Reached::merge);
         add_all(&mut self.rungs, other.rungs, |rungs| rungs, |ours, theirs| *ours += theirs);
         self.has_weights |= other.has_weights;

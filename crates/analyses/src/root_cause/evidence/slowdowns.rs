@@ -110,8 +110,8 @@ pub(crate) fn find<'a>(contrast: Contrast<'a>, callees: &Callees<'a>) -> Vec<Slo
     slowdowns
 }
 
-/// Whether messages only wait as they do whenever their consumers happen to be busy. In a backlog, the slower ones wait several times
-/// as long as such a wait and its job take together.
+/// Whether messages only wait as they do whenever their consumers happen to be busy. In a backlog, most wait longer than
+/// such a wait and its job take together, or the slowest wait several times as long.
 fn is_chance_wait(place: &Place<String>, [normal, now]: [&Times<String>; 2], shift: &Shift) -> bool {
     if !matches!(place, Place::Gap { is_message: true, .. }) {
         return false;
@@ -119,8 +119,9 @@ fn is_chance_wait(place: &Place<String>, [normal, now]: [&Times<String>; 2], shi
 
     let jobs = if normal.all.kept().is_empty() { &now.all } else { &normal.all };
     let [usual_ms, wait_ms] = shift.calls.p95;
+    let by_chance_ms = usual_ms + jobs.median_span_ms();
     let longest_ms = wait_ms.max(shift.calls.telling.1[1]);
-    !change::Slowdown::of_ms([usual_ms + jobs.median_span_ms(), longest_ms]).reaches(change::HIGH_SLOWDOWN)
+    shift.calls.medians[1] < by_chance_ms && longest_ms < change::HIGH_SLOWDOWN * by_chance_ms
 }
 
 /// By caller and operation: the slowest peer without spans that is no longer called. Such peers are often known only by an

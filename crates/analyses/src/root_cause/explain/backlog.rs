@@ -9,7 +9,7 @@
 //! The waits alone would blame the wrong instance: only those that are left have any jobs, and all of these are late.
 
 use super::attribution::Inquiry;
-use crate::change::{CRITICAL_SLOWDOWN, NOTICEABLE_SLOWDOWN, Slowdown};
+use crate::change::{CRITICAL_SLOWDOWN, NOTICEABLE_SLOWDOWN};
 use crate::root_cause::clue::Change;
 use crate::root_cause::contrast::Contrast;
 use crate::root_cause::evidence::load;
@@ -109,7 +109,8 @@ impl Backlog {
             job_ms,
             consumers: Consumers::of(&jobs, of_reference)?,
             slower_since_ns: slower_since(&jobs, job_ms),
-            is_mild: !Slowdown::of_ms([usual_wait_ms + job_ms[0], wait_ms]).reaches(CRITICAL_SLOWDOWN),
+            is_mild: wait_ms < CRITICAL_SLOWDOWN * (usual_wait_ms + job_ms[0])
+                && shift.calls.medians[1] < CRITICAL_SLOWDOWN * usual_wait_ms + job_ms[0],
         })
     }
 

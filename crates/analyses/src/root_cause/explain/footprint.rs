@@ -1,7 +1,7 @@
 //! The periods in which a cause showed, and the requests or jobs that it harmed in each.
 
 use super::sightings::{Sighting, Sightings};
-use crate::outcome::{Footprint, Harm, HarmEffect, HarmUnit, Incident};
+use crate::outcome::{Footprint, HarmEffect, HarmUnit, Incident, IncidentHarm};
 use crate::root_cause::calls::Calls;
 use crate::root_cause::cause::Cause;
 use crate::root_cause::segmentation::Segmenter;
@@ -19,6 +19,9 @@ const MAX_EPISODES: usize = 3;
 pub(crate) fn add(cause: &mut Cause<'_>, calls: &Calls<'_>, Sightings { seen, .. }: &Sightings<'_>) {
     let mut earlier = cause.onset_ns.map_or_default(|_| episodes(seen, cause.change().usual()));
     if let Some(last) = earlier.pop().filter(|_| !earlier.is_empty()) {
+        if seen.last().is_some_and(|latest| latest.span.start() <= last.end) {
+            cause.lasted_ns = None;
+        }
         cause.set_period(last);
     }
 
@@ -76,7 +79,7 @@ fn has_recovered(seen: &[Sighting<'_>], pause: Range<u64>, usual: f64) -> bool {
 }
 
 /// The kind of request or job in which the change showed most often during a period.
-fn harm(calls: &Calls<'_>, cause: &Cause<'_>, seen: &[Sighting<'_>], period: &Range<u64>) -> Option<Harm> {
+fn harm(calls: &Calls<'_>, cause: &Cause<'_>, seen: &[Sighting<'_>], period: &Range<u64>) -> Option<IncidentHarm> {
     let is_job = |span: StoredSpan<'_>| calls.family.kind(span) == SpanKind::Consumer;
     let name = |head: StoredSpan<'_>| [head.service(), calls.request_name(head)];
 
@@ -107,5 +110,5 @@ fn harm(calls: &Calls<'_>, cause: &Cause<'_>, seen: &[Sighting<'_>], period: &Ra
     };
     let [service, operation] = names.map(|name| calls.names.text(name).to_owned());
     let unit = if is_job(first) { HarmUnit::Job } else { HarmUnit::Request };
-    Some(Harm { service, operation: Some(operation), unit, effect, harmed: harmed as u64, of: Some(all) })
+    Some(IncidentHarm { service, operation: Some(operation), unit, effect, harmed: harmed as u64, of: Some(all) })
 }

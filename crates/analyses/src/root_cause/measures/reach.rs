@@ -74,7 +74,8 @@ fn follow<'a>(
 /// Visits the points that a span reached; none if more of its calls or jobs may still be exported.
 pub(crate) fn reached<'a>(calls: &Calls<'a>, step: &Step<'a>, mut visit: impl FnMut(Reach<'a>)) {
     let (role, span) = (Role::of(step.kind), step.span);
-    if calls.watermark.precedes(span) || role == Role::Message && calls.messages.may_be_queued(span) {
+    let may_await_job = || calls.watermark.precedes(span) || calls.messages.may_be_queued(span);
+    if calls.is_at_ragged_end(span) || role == Role::Message && may_await_job() {
         return;
     }
 

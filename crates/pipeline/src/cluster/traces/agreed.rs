@@ -169,8 +169,12 @@ impl Agreed {
 
         let watermarks = [false, !shares_inputs].map(|is_reference| {
             let splits = survey.contents.iter().filter(|split| split.is_reference == is_reference);
-            let earliest = splits.filter_map(|split| split.earliest).min();
-            Watermark::of_recording(earliest.unwrap_or(0), all[usize::from(is_reference)].latest)
+            let earliest = splits.clone().filter_map(|split| split.earliest).min();
+            Watermark::of_recording(
+                splits.map(|split| split.spans).sum(),
+                earliest.unwrap_or(0),
+                all[usize::from(is_reference)].latest,
+            )
         });
 
         // Both sides have the same share, so that their rates can be compared.
