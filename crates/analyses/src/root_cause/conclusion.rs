@@ -370,9 +370,10 @@ fn blame_backlog(cause: &mut Cause<'_>, backlog: Backlog) {
     let Change::Timing(place @ Place::Gap { .. }, _) = cause.story.clue.change else { return };
     let [producer, consumer] = [End::Caller, End::Worker].map(|end| place.service(end));
     let is_symptom = cause.story.clue.symptom_of.is_some_and(|of| of.service != consumer);
+    let is_chosen_period = matches!(cause.story.contrast.baseline, Baseline::Period | Baseline::Incident);
 
     match backlog.imbalance() {
-        _ if cause.story.contrast.baseline == Baseline::Period && backlog.may_be_chance() => {
+        _ if is_chosen_period && backlog.may_be_chance() => {
             cause.confidence = Confidence::Low;
         }
         // The other end of the queue is a suspect of its own.
