@@ -23,6 +23,7 @@ mod fingerprint;
 mod gate;
 mod glance;
 mod incident;
+mod incident_list;
 mod input;
 mod issue;
 mod live_run;

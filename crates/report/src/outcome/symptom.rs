@@ -2,7 +2,7 @@
 
 use super::{Analysis, Finding, Footprint, RootCause};
 use crate::statistics::grouped;
-use std::collections::{BTreeSet, HashMap};
+use std::collections::{BTreeMap, BTreeSet};
 
 /// The rules whose findings follow from slow or failed calls.
 const OF_SYMPTOMS: [&str; 8] = [
@@ -84,7 +84,7 @@ fn callers<'a>(cause: &'a RootCause, analysis: &'a Analysis) -> BTreeSet<&'a str
     let mut callers: BTreeSet<&str> = cause.waiting.iter().map(String::as_str).collect();
     let mut next: Vec<&str> = callers.iter().copied().chain([&*cause.service]).collect();
     let calls = analysis.tables.iter().flat_map(|tables| &tables.dependencies);
-    let mut by_callee = HashMap::<_, _>::from_iter(grouped(calls.map(|call| (&*call.callee, &*call.caller))));
+    let mut by_callee = BTreeMap::from_iter(grouped(calls.map(|call| (&*call.callee, &*call.caller))));
     while let Some(callee) = next.pop() {
         next.extend(by_callee.remove(callee).into_iter().flatten().filter(|caller| callers.insert(caller)));
     }
