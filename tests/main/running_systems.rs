@@ -108,6 +108,18 @@ fn a_fault_that_comes_back_is_a_second_incident() {
     assert_eq!(periods, [[Some(150), None], [Some(30), Some(60)]]);
 }
 
+#[test]
+fn errors_and_a_later_slowdown_of_one_operation_are_two_incidents() {
+    let mut spans = shop(180, |second| if second >= 140 { 240 } else { 20 });
+    for span in spans.iter_mut().filter(|span| (50 * SECOND..80 * SECOND).contains(&span.start)) {
+        span.attributes.push(("error.type", "KeyError".into()));
+    }
+    let report = analyzed(&spans);
+
+    assert_eq!(culprits(&report), ["stock", "stock"]);
+    assert_eq!([0, 1].map(|at| &report["incidents"][at]["harm"]["effect"]), ["slow", "failed"]);
+}
+
 /// The numbers of a queue.
 #[derive(Clone, Copy)]
 struct Queue {
@@ -181,7 +193,7 @@ fn the_gate_takes_files_as_finished_but_not_a_store_that_is_being_written() {
 
     record(&silent_after(57, "web", shop(60, |_| 20)));
     desk.run("gate").exits(1).says("`--until -10s` leaves them out");
-    desk.run("gate --until -10s").exits(0).says("in 250 traces");
+    desk.run("gate --until -10s").exits(0).says_all(&["in 250 traces", "--until: 50 traces with 0 failed spans"]);
     desk.run("gate --since -20s --until -10s").exits(0).says("in 50 traces");
     desk.run("gate --until -1h").exits(4).says("no request began between --since and --until");
     desk.run("gate --since -10s --until -20s").exits(2).says("--since must be earlier than --until");
@@ -189,6 +201,15 @@ fn the_gate_takes_files_as_finished_but_not_a_store_that_is_being_written() {
     let lock = File::create(desk.path("data/.lock")).unwrap();
     lock.lock().unwrap();
     desk.run("gate").exits(3).says("may not have arrived yet");
+
+    // A refused call will never get the span of a server.
+    let mut crashed = silent_after(57, "stock", shop(60, |_| 20));
+    for call in crashed.iter_mut().filter(|span| span.kind == CLIENT && span.start > 57 * SECOND) {
+        call.attributes.push(("error.type", "ECONNREFUSED".into()));
+    }
+    record(&crashed);
+    desk.write("through.toml", "[traces]\ninputs = ['data']\n[[expect]]\nthat = 'unbroken(\"web\", \"stock\")'\n");
+    desk.run("gate --config through.toml").exits(1).omits("--until");
 
     // An earlier gap is a violation all the same.
     let mut spans = silent_after(57, "web", shop(60, |_| 20));

@@ -228,17 +228,17 @@ impl<'a> Cause<'a> {
         self.lasted_ns = self.lasted_ns.map(|_| period.end.saturating_sub(period.start));
     }
 
-    /// Whether both are likely, and their operations were affected at different times.
+    /// Whether both are likely, and were different changes at different times.
     pub(super) fn is_other_incident(&self, other: &Self) -> bool {
-        let has_ended = |one: &Self, next: &Self| {
-            one.end_ns().is_some_and(|end| next.end_ns().is_none() || Some(end) < next.onset_ns)
-        };
+        let is_other_operation = self.operation.as_ref().zip(other.operation.as_ref()).is_some_and(|(a, b)| a != b);
+        let is_other_kind = self.story.clue.is_timing() != other.story.clue.is_timing();
+        let precedes = |one: &Self, next: &Self| one.end_ns().is_some_and(|end| Some(end) < next.onset_ns);
+
+        let are_apart = precedes(self, other) || precedes(other, self);
+        let has_one_ended = self.end_ns().is_some() != other.end_ns().is_some();
         self.is_likely()
             && other.is_likely()
-            && self.operation != other.operation
-            && self.operation.is_some()
-            && other.operation.is_some()
-            && (has_ended(self, other) || has_ended(other, self))
+            && (is_other_operation && (are_apart || has_one_ended) || is_other_kind && are_apart)
     }
 
     /// Findings are known by service and instance.

@@ -88,7 +88,8 @@ fn told(story: &Story<'_>) -> String {
         let digits = (1.0 - before.log10().floor()).max(0.0) as usize;
         format!(", at {now:.digits$} calls per second instead of {before:.digits$}")
     });
-    let lost = story.backlog.as_ref().filter(|_| story.imbalance() == Some(Imbalance::FewerConsumers));
+    let is_consumer = story.clue.change.queue().is_some_and(|[consumer, _]| consumer == story.clue.service);
+    let lost = story.backlog.as_ref().filter(|_| is_consumer && story.imbalance() == Some(Imbalance::FewerConsumers));
     let lost = lost.map(|backlog| match backlog.consumers.lost.len() {
         0 => "it has fewer consumers, and ".to_owned(),
         1 => "it takes no jobs, and ".to_owned(),

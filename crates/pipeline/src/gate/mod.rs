@@ -249,19 +249,32 @@ impl Run<'_> {
 
     /// Passes on the spans of the data, or each of their partitions. Returns whether that were all.
     fn each_group(&mut self, data: &Data, mut take: impl FnMut(&Self, &SpanStore)) -> bool {
-        let Some(mut partitions) = self.partitions.take() else {
-            take(self, &self.in_period(&data.spans));
-            return true;
+        let mut unjudged = period::Unjudged::default();
+        let mut take_period = |run: &Self, spans: &SpanStore| {
+            let selected = run.in_period(spans);
+            unjudged.add(spans, &selected);
+            take(run, &selected);
         };
-        let mut accounts = std::mem::take(&mut self.report.inputs);
-        let ended = partitions.each((self.inputs, self.context), &mut accounts, |spans| {
-            take(self, &self.in_period(spans));
-            Ok(())
-        });
-        self.report.inputs = accounts;
-        self.partitions = Some(partitions);
-        ended.map_err(|message| self.report.errors.push(spill_error(message))).is_ok()
-            && self.context.stopped().is_none()
+
+        let mut is_whole = true;
+        if let Some(mut partitions) = self.partitions.take() {
+            let mut accounts = std::mem::take(&mut self.report.inputs);
+            let ended = partitions.each((self.inputs, self.context), &mut accounts, |spans| {
+                take_period(self, spans);
+                Ok(())
+            });
+            self.report.inputs = accounts;
+            self.partitions = Some(partitions);
+            is_whole = ended.map_err(|message| self.report.errors.push(spill_error(message))).is_ok()
+                && self.context.stopped().is_none();
+        } else {
+            take_period(self, &data.spans);
+        }
+
+        if let Some(message) = unjudged.describe() {
+            self.warn("traces".to_owned(), message);
+        }
+        is_whole
     }
 
     /// Reads the configured inputs, checks the histories and returns the traces.

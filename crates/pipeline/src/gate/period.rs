@@ -3,6 +3,7 @@
 //! To cut a request from its jobs would break every rule about them. So a period has more than the traces that began in it, and
 //! never fewer.
 
+use causet_report::units::counted;
 use causet_traces::store::{SpanKind, SpanStore};
 use foldhash::HashMap;
 use std::ops::Range;
@@ -35,4 +36,27 @@ pub(super) fn whole_requests(store: &SpanStore, mut is_marked: Vec<bool>) -> Vec
         }
     }
     is_marked
+}
+
+/// What a period leaves out.
+#[derive(Clone, Copy, Default)]
+pub(super) struct Unjudged {
+    traces: u64,
+    failed_spans: u64,
+}
+
+impl Unjudged {
+    pub(super) fn add(&mut self, all: &SpanStore, selected: &SpanStore) {
+        if selected.len() < all.len() {
+            let failed = |store: &SpanStore| store.failed_spans().count_ones(..);
+            self.traces += (all.traces().len() - selected.traces().len()) as u64;
+            self.failed_spans += failed(all).saturating_sub(failed(selected)) as u64;
+        }
+    }
+
+    /// Nothing if all traces were judged.
+    pub(super) fn describe(self) -> Option<String> {
+        let [traces, failed] = [counted(self.traces, "trace"), counted(self.failed_spans, "failed span")];
+        (self.traces > 0).then(|| format!("not judged because of --since or --until: {traces} with {failed}"))
+    }
 }

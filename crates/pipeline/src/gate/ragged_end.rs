@@ -11,8 +11,9 @@ use causet_analyses::detect::{Tallies, View};
 use causet_formats::input::is_backend;
 use causet_gate::judge::Evaluation;
 use causet_report::outcome::{Answer, Finding, InputAccount};
+use causet_traces::calls::Failures;
 use causet_traces::causal::CausalOutline;
-use causet_traces::store::{SpanStore, Watermark};
+use causet_traces::store::{SpanKind, SpanStore, Watermark};
 use std::fs::{File, TryLockError};
 
 const ADVICE: &str = "`--until -10s` leaves them out";
@@ -57,6 +58,12 @@ impl Run<'_> {
             let repaired = selected.repaired().store;
             let mut is_late = vec![false; repaired.traces().len()];
             repaired.iter().for_each(|span| is_late[span.trace()] |= watermark.precedes(span));
+
+            // A call that got no response has failed for good, whatever else is exported.
+            let failures = Failures::new(&repaired);
+            for call in repaired.failed_spans().ones().map(|span| repaired.span(span)) {
+                is_late[call.trace()] &= call.kind() != SpanKind::Client || failures.has_http_code(call);
+            }
 
             let is_late = whole_requests(&repaired, is_late);
             let store = repaired.select(&repaired.iter().map(|span| !is_late[span.trace()]).collect::<Vec<_>>());

@@ -354,7 +354,9 @@ pub(crate) fn effects(report: &Report, cause: &RootCause) -> Vec<String> {
     let harmed = incidents.next().and_then(harm);
     let slow = cause.impact.as_ref().is_none_or(|impact| !impact.failed);
 
-    let mut sentences = Vec::from_iter(cause.impact.as_ref().map(|impact| explained(impact, cause)).or(harmed));
+    // The impact counts the traces of all its incidents together.
+    let impact = cause.impact.as_ref().filter(|_| report.analysis.incidents_of(cause).count() <= 1);
+    let mut sentences = Vec::from_iter(impact.map(|impact| explained(impact, cause)).or(harmed));
     sentences.extend(waiting(&cause.waiting, slow, service(cause)));
     for earlier in incidents {
         let harmed = harm(earlier).map_or_default(|harm| format!(": {harm}"));

@@ -167,6 +167,7 @@ impl RootCause {
     /// The same if a better cause has that fingerprint: another incident of the same service.
     #[doc(hidden)]
     pub fn fingerprint_of_operation(&self) -> String {
-        super::fingerprint(&[&self.fingerprint(Finding::CAUSE), self.operation.as_deref().unwrap_or_default()])
+        let [operation, fault] = [&self.operation, &self.fault].map(|part| part.as_deref().unwrap_or_default());
+        super::fingerprint(&[&self.fingerprint(Finding::CAUSE), operation, fault])
     }
 }

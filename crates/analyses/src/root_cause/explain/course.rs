@@ -33,8 +33,8 @@ pub(crate) struct Course {
     pub lasted_ns: Option<u64>,
     /// Whether it began with the first spans.
     pub is_from_the_start: bool,
-    /// Whether only an instance shows it that began to serve during the input.
-    pub is_of_newcomer: bool,
+    /// Whether the spans alone show that it began during the input: it was absent for longer than ever since, or its instance was.
+    pub has_beginning: bool,
     pub fades: bool,
     /// If only the first calls of new instances show it: how long these took to warm up.
     pub warm_up_ns: Option<u64>,
@@ -91,14 +91,19 @@ impl Course {
             && after.iter().any(|of| of.party == inside[0].party && !of.shows);
 
         let presence = Presence::of(seen, elsewhere);
+        let is_from_the_start = before.len() <= 2 + inside.len() / 10;
+        let was_absent = !is_from_the_start
+            && before.len() > 2 * longest_pause
+            && stands_out(inside, before, seen.len())
+            && share(inside).test(share(before)).p_value <= CHANCE;
         Some(Self {
-            is_of_newcomer: presence.has_joined,
+            has_beginning: presence.has_joined || was_absent,
             grows: grows_steadily(&fifths),
             is_stall: end_together(inside),
             warm_up_ns: (is_of_new_instance && has_settled).then_some(lasted_ns),
             start_ns: first.start(),
             lasted_ns: (is_over || presence.has_left).then_some(lasted_ns),
-            is_from_the_start: before.len() <= 2 + inside.len() / 10,
+            is_from_the_start,
             fades,
         })
     }

@@ -64,7 +64,8 @@ pub(crate) fn date(cause: &mut Cause<'_>, course: Course) {
     story.trend = trend(story, course);
     if course.grows && story.clue.is_timing() && matches!(baseline, Baseline::Period | Baseline::Incident) {
         story.remarks.push(Remark::Grows);
-    } else if story.contrast.is_over_time() || course.is_of_newcomer {
+    } else if story.contrast.is_over_time() || course.has_beginning && !story.contrast.is_cluster(story.clue.service) {
+        // A node of a cluster also begins to differ from its peers when it gets another role.
         cause.onset_ns = Some(course.start_ns);
     }
 }

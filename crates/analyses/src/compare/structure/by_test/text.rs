@@ -217,7 +217,7 @@ impl TestRuns {
         for (text, line) in lines.filter(|(text, _)| !Self::VERSIONS.contains(&&**text)) {
             match (text.split_once(' ').unwrap_or_default(), entries.last_mut()) {
                 (("handler", name), _) => {
-                    entries.push(Entry { line, handler: without_secrets(name), ..Entry::default() })
+                    entries.push(Entry { line, handler: without_secrets(name), ..Entry::default() });
                 }
                 ((keyword, rest), Some(entry)) => {
                     entry.add(keyword, rest).map_err(|expected| SnapshotError { line, expected })?;
