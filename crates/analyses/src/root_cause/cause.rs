@@ -1,12 +1,12 @@
 //! A cause as data. Rules fill and change these fields; only `sentence` makes words of them, and only `finding` the types of the report.
 
+use super::backlog::{Backlog, Imbalance};
 use super::calls::parties::Column;
 use super::clue::{Change, Clue};
 use super::contrast::{Baseline, Contrast, Explained};
 use super::evidence::failures::InstanceFailures;
 use super::evidence::silent_callee::SilentCallee;
 use super::evidence::work::MoreWork;
-use super::explain::backlog::{Backlog, Imbalance};
 use super::measures::error_origin::Failing;
 use super::measures::point::Point;
 use super::measures::timing::Place;

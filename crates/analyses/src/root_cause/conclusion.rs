@@ -1,13 +1,13 @@
 //! What the report says of the causes of one or several comparisons: each cause once, what lasts before what is over, and a
 //! warm-up not as an incident.
 
+use super::backlog::{Backlog, Imbalance};
 use super::calls::Calls;
 use super::cause::{BlameShift, Cause, Passing, Remark, Trend};
 use super::clue::{Change, Clue, Scope};
 use super::contrast::{Baseline, Contrast, Explained};
 use super::evidence::release::Release;
 use super::explain::attribution::{Attribution, Inquiry};
-use super::explain::backlog::{Backlog, Imbalance};
 use super::explain::course::Course;
 use super::explain::sightings::Sightings;
 use super::explain::{details, footprint, impact, incident};
@@ -111,7 +111,7 @@ impl<'a> Conclusion<'a> {
             let seen_in = cause.service.clone();
             if let Some(Attribution::Other { service, shift }) = attribution {
                 cause.shift_blame(service, shift);
-            } else if let Some(backlog) = Backlog::new(&inquiry).filter(|_| cause.location.is_none()) {
+            } else if let Some(backlog) = Backlog::new(calls, contrast, clue).filter(|_| cause.location.is_none()) {
                 blame_backlog(&mut cause, backlog);
             }
             if cause.is_likely() {

@@ -1,9 +1,9 @@
 //! The edge: fills the report's types from causes. A likely cause is also a finding, so that headlines and `--fail-on` see it.
 
+use super::backlog::Imbalance;
 use super::calls::parties::Column;
 use super::cause::{Cause, FailureCounts, Passing, Remark, Story};
 use super::clue::Change;
-use super::explain::backlog::Imbalance;
 use super::measures::point::Point;
 use super::measures::timing::Place;
 use super::sentence::{self, sentence};

@@ -14,8 +14,9 @@
 //! 4. **Suspects** (`symptoms`, `score`). A slow call counts against both of its ends, so all three services are suspects. The
 //!    rule `slow-callee` makes the queue a symptom of the query, and passes its weight on to the database.
 //! 5. **Causes** (`causes`, `confidence`, `explain`). The best clue of each suspect becomes a `Cause`, which is data. The spans
-//!    add its onset, its error and the services that wait for it, and may pass the blame on. `conclusion` omits warm-ups,
-//!    and merges the causes of all comparisons.
+//!    add its onset, its error and the services that wait for it, and may pass the blame on. A wait in a queue
+//!    gets the numbers of its `backlog`. `conclusion` omits warm-ups, and merges the causes of all comparisons, with what is going
+//!    on before what is over.
 //! 6. **The edge.** `sentence` makes the words, "`SELECT …` calls from cart rose from 5 ms to 300 ms", and `finding` fills the
 //!    report's types.
 //!
@@ -41,6 +42,7 @@
 //! last all other calls to one peer. A name with fewer than 5 calls moves up if its rung has 100 such names, or 10 that occur once
 //! and make up a quarter of its calls. An input uses the rungs of its reference.
 
+mod backlog;
 mod calls;
 mod cause;
 mod causes;

@@ -1,12 +1,12 @@
 //! The only place where a cause becomes words. Nothing edits or reads them afterwards.
 
+use super::backlog::{Arrivals, Backlog, Imbalance};
 use super::calls::names::is_mixture;
 use super::calls::parties::Column;
 use super::cause::{BlameShift, Cause, Passing, Remark, Scarce, Story, Trend};
 use super::clue::{Change, Scope};
 use super::contrast::{Baseline, Explained};
 use super::evidence::work::MoreWork;
-use super::explain::backlog::{Arrivals, Backlog, Imbalance};
 use super::explain::quoted;
 use super::measures::point::Point;
 use super::measures::runs::Overlap;

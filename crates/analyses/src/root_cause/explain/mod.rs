@@ -1,7 +1,6 @@
 //! What the spans of a cause add to its numbers.
 
 pub(super) mod attribution;
-pub(super) mod backlog;
 pub(super) mod course;
 pub(super) mod details;
 pub(super) mod footprint;

@@ -8,16 +8,16 @@
 //!
 //! The waits alone would blame the wrong instance: only those that are left have any jobs, and all of these are late.
 
-use super::attribution::Inquiry;
+use super::calls::Calls;
+use super::clue::{Change, Clue};
+use super::contrast::Contrast;
+use super::evidence::load;
+use super::measures::point::Role;
+use super::measures::timing::{End, Place};
+use super::share::Share;
+use super::significance::MIN_REQUESTS;
+use super::traffic::Traffic;
 use crate::change::{CRITICAL_SLOWDOWN, NOTICEABLE_SLOWDOWN};
-use crate::root_cause::clue::Change;
-use crate::root_cause::contrast::Contrast;
-use crate::root_cause::evidence::load;
-use crate::root_cause::measures::point::Role;
-use crate::root_cause::measures::timing::{End, Place};
-use crate::root_cause::share::Share;
-use crate::root_cause::significance::MIN_REQUESTS;
-use crate::root_cause::traffic::Traffic;
 use causet_checkers::order::Sort;
 use std::collections::{BTreeMap, BTreeSet};
 use std::ops::Range;
@@ -29,7 +29,7 @@ const MIN_JOBS_FOR_CONSUMERS: usize = 100;
 
 /// The numbers of a queue, each normally and now.
 #[derive(Clone)]
-pub(crate) struct Backlog {
+pub(super) struct Backlog {
     /// Nothing if there are too few traces to measure a rate.
     pub arrivals: Option<Arrivals>,
     /// The median.
@@ -42,14 +42,14 @@ pub(crate) struct Backlog {
 }
 
 #[derive(Clone, Copy)]
-pub(crate) struct Arrivals {
+pub(super) struct Arrivals {
     pub per_second: [f64; 2],
     /// The number of requests that sent them now. The jobs of one request come together.
     requests: u64,
 }
 
 #[derive(Clone)]
-pub(crate) struct Consumers {
+pub(super) struct Consumers {
     pub counts: [usize; 2],
     /// The instances that are gone. Their names are unknown if the others have new names too.
     pub lost: Vec<String>,
@@ -59,7 +59,7 @@ pub(crate) struct Consumers {
 
 /// The number that changed most.
 #[derive(Clone, Copy, PartialEq, Eq)]
-pub(crate) enum Imbalance {
+pub(super) enum Imbalance {
     MoreJobs,
     SlowerJobs,
     FewerConsumers,
@@ -74,7 +74,7 @@ struct Job<'a> {
 
 impl Backlog {
     /// Nothing unless the clue says that messages wait longer than at another time.
-    pub(crate) fn new(&Inquiry { calls, contrast, clue, .. }: &Inquiry<'_, '_>) -> Option<Self> {
+    pub(super) fn new(calls: &Calls<'_>, contrast: Contrast<'_>, clue: &Clue<'_>) -> Option<Self> {
         let Change::Timing(place @ Place::Gap { service, operation, is_message: true, .. }, shift) = &clue.change
         else {
             return None;
@@ -115,12 +115,12 @@ impl Backlog {
     }
 
     /// Whether the busiest period of a steady queue could look like this: jobs came close together, and nothing else changed.
-    pub(crate) fn may_be_chance(&self) -> bool {
+    pub(super) fn may_be_chance(&self) -> bool {
         self.is_mild && matches!(self.imbalance(), None | Some(Imbalance::MoreJobs))
     }
 
     /// When the number changed, if the jobs show that. The waits follow later, and may have been long before by chance.
-    pub(crate) fn onset_ns(&self) -> Option<u64> {
+    pub(super) fn onset_ns(&self) -> Option<u64> {
         match self.imbalance()? {
             Imbalance::MoreJobs => None,
             Imbalance::SlowerJobs => self.slower_since_ns,
@@ -129,7 +129,7 @@ impl Backlog {
     }
 
     /// Nothing if all three numbers are as usual, as when a broker delays messages.
-    pub(crate) fn imbalance(&self) -> Option<Imbalance> {
+    pub(super) fn imbalance(&self) -> Option<Imbalance> {
         let factor = |[before, now]: [f64; 2]| Some(now / before).filter(|factor| *factor >= NOTICEABLE_SLOWDOWN);
         let [usual, left] = self.consumers.counts;
         let changes = [
