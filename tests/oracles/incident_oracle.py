@@ -351,6 +351,14 @@ def attribute(key: str, value: str | int) -> str:
     )
 
 
+def resource_spans(resource: Resource, spans: list[str]) -> str:
+    """One export in OTLP JSON."""
+    keys = ("service.name", "service.instance.id", "host.name", "service.version")
+    attributes = ",".join(map(attribute, keys, vars(resource).values()))
+    listed = ",".join(spans)
+    return f'{{"resourceSpans":[{{"resource":{{"attributes":[{attributes}]}},"scopeSpans":[{{"spans":[{listed}]}}]}}]}}'
+
+
 class Recording:
     """Runs a world with these faults. The nuisances that change the system begin at `turn`."""
 
@@ -591,12 +599,7 @@ class Recording:
         with path.open("w") as file:
             for resource, spans in self.spans.items():
                 flushed = self.world.seconds - self.rng.uniform(0, 5) if is_running else math.inf
-                keys = ("service.name", "service.instance.id", "host.name", "service.version")
-                attributes = ",".join(map(attribute, keys, vars(resource).values()))
-                listed = ",".join(text for end, text in spans if end < flushed)
-                file.write(
-                    f'{{"resourceSpans":[{{"resource":{{"attributes":[{attributes}]}},"scopeSpans":[{{"spans":[{listed}]}}]}}]}}\n'
-                )
+                file.write(resource_spans(resource, [text for end, text in spans if end < flushed]) + "\n")
         return path
 
     def between(self, start: float, end: float) -> list[Request]:

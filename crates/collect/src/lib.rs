@@ -4,7 +4,7 @@
 //! connection ─ server ─► receiver: read, decompress, decode ─► segments ─► archive (Parquet)
 //!                             │                                   │
 //!                             ├──────────── answer ◄── durable ───┘
-//!                             └─► live: consistency (operations), traffic (traces) ─► violations, findings
+//!                             └─► live: consistency (operations), traffic (traces) ─► violations, findings, incidents
 //! ```
 //!
 //! A request is acknowledged when its spans are as durable as asked for. Memory is bounded: above the limit, senders are
@@ -15,6 +15,7 @@
 
 mod background;
 mod counters;
+mod gauge;
 mod hashes;
 mod journal;
 mod live;
@@ -40,7 +41,7 @@ use causet_report::outcome::Report;
 use counters::Counters;
 use journal::JournalKeeper;
 use live::{Live, Past};
-use page::{Page, Violations};
+use page::{Page, Verdicts};
 use receive::body::Allowance;
 use receive::receiver::Receiver;
 use receive::refusals::Refusals;
@@ -48,8 +49,9 @@ use receive::route::Cluster;
 use receive::server::Clients;
 use std::net::{IpAddr, SocketAddr};
 use std::path::PathBuf;
-use std::sync::{Arc, Mutex};
+use std::sync::{Arc, Mutex, PoisonError};
 use std::time::Duration;
+use storage::incident_log::EarlierIncidents;
 use storage::segments::Segments;
 use storage::tail::Tail;
 use tokio::sync::watch;
@@ -85,6 +87,8 @@ pub struct CollectOptions {
     pub thresholds: Settings,
     /// How late spans may be, after others of the same trace.
     pub delay: Duration,
+    /// An incident whose level has been steady for this long is closed as lasting, unless requests fail.
+    pub lasting_after: Duration,
     /// Names under which it may be addressed, besides IP addresses, `localhost`, its name among the peers and the names in
     /// its certificate. `*.example.com` allows all names below one, and `*` every name.
     pub hosts: Vec<String>,
@@ -127,6 +131,7 @@ impl Default for CollectOptions {
             gate: None,
             thresholds: Settings::default(),
             delay: Duration::from_secs(10),
+            lasting_after: Duration::from_secs(3600),
             hosts: Vec::new(),
             upload_timeout: Duration::from_secs(30),
             peer_issuers: None,
@@ -181,12 +186,12 @@ impl CollectOptions {
             .map_err(|error| format!("can't start threads: {error}"))?;
         let tls = self.tls.as_ref().map(receive::tls::acceptor).transpose()?;
         let latest = Arc::new(Mutex::new(Snapshot { report: Report::new("collect"), ..Snapshot::default() }));
-        let violations = Arc::new(Violations::default());
-        let (shown, told, counted) = (Arc::clone(&violations), Arc::clone(publish), Arc::clone(&counters));
+        let verdicts = Arc::new(Mutex::new(Verdicts::default()));
+        let (shown, told, counted) = (Arc::clone(&verdicts), Arc::clone(publish), Arc::clone(&counters));
         let rules = context.privacy().for_another_report();
         let publish: Publish = Arc::new(move |report| {
             counted.count(report);
-            shown.keep(report);
+            shown.lock().unwrap_or_else(PoisonError::into_inner).keep_live(report, wall_time().unsigned_abs());
 
             // The page has stand-ins of its own for what it keeps.
             let mut report = report.clone();
@@ -194,7 +199,7 @@ impl CollectOptions {
             told(&report);
         });
         let receiver = Arc::new(self.receiver(counters, context, &publish, &latest)?);
-        let page = Arc::new(Page::new(&receiver, latest, violations, self.checks.clone()));
+        let page = Arc::new(Page::new(&receiver, latest, verdicts, self));
         let result = runtime.block_on(serve(&self.addresses, tls, (&receiver, &page), context, started));
         // Ends the connections that did not finish in time, and with them their share of the receiver.
         runtime.shutdown_timeout(PERIOD);
@@ -234,14 +239,16 @@ impl CollectOptions {
         // Once the store is open, its files are converted and merged.
         let folder = self.store.as_ref().map(|store| &*store.folder);
         let tail = folder.filter(|_| !self.checks.is_empty()).and_then(Tail::read).map(Arc::new);
+        let incidents =
+            folder.filter(|_| self.is_judging).map_or_default(|folder| EarlierIncidents::read(folder, context));
         let journal = Arc::new(JournalKeeper::open(folder, self.delay, context));
         let segments = self.store.as_ref().map(|store| Segments::open(store, &counters, context)).transpose()?;
-        let past = Past { tail, judged_until: journal.begin(), journal: Arc::clone(&journal) };
+        let past = Past { tail, judged_until: journal.begin(), journal: Arc::clone(&journal), incidents };
 
         Ok(Receiver {
             cluster,
             segments,
-            live: Live::start(self, &past, &counters, publish, latest, context),
+            live: Live::start(self, past, &counters, publish, latest, context),
             journal,
             counters,
             allowance: Allowance::new(self.memory),

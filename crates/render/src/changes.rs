@@ -66,29 +66,22 @@ pub(super) fn what(call: &CallChange) -> String {
         if factor < 9.95 { format!("×{factor:.1}") } else { format!("×{factor:.0}") }
     };
     let (base, head) = (call.base.unwrap_or_default(), call.head.unwrap_or_default());
-    // With another mix of requests, the totals may improve although each kind is worse.
-    let is_only_worse = call.severity.is_some() && call.changed.len() == 1;
     let aspect = |aspect: &Aspect| match (aspect, call.kind) {
         (Aspect::Calls, ChangeKind::New) => "new".to_owned(),
         (Aspect::Calls, ChangeKind::Vanished) => "vanished".to_owned(),
         (Aspect::Calls, ChangeKind::Both) => {
             let more = if call.calls_ratio > 1.0 { "more" } else { "fewer" };
-            format!("{more} calls {}", ratio(call.calls_ratio, 1.0))
+            // The counts beside it are totals, which also follow the number of requests.
+            let agrees = head.calls != base.calls && (head.calls > base.calls) == (call.calls_ratio > 1.0);
+            let per = if agrees { "" } else { " per request" };
+            format!("{more} calls{per} {}", ratio(call.calls_ratio, 1.0))
         }
         (Aspect::Errors, _) if head.error_rate() > base.error_rate() => "more errors".to_owned(),
-        (Aspect::Errors, _) if is_only_worse => "more errors for the same requests".to_owned(),
+        (Aspect::Errors, _) if is_only_worse(call) => "more errors for the same requests".to_owned(),
         (Aspect::Errors, _) => "fewer errors".to_owned(),
         (Aspect::Latency, _) => {
-            // Of the median and the 95th percentile, what changed more. If both hardly did, only few calls are slower.
-            let pairs = [(base.p50_ns, head.p50_ns), (base.p95_ns, head.p95_ns), (base.p99_ns, head.p99_ns)];
-            let size = |&(old, new): &(u64, u64)| ((new + 1) as f64 / (old + 1) as f64).ln().abs();
-            let most = if size(&pairs[1]) > size(&pairs[0]) { pairs[1] } else { pairs[0] };
-            let (old, new) = if size(&most) < 1.1f64.ln().max(size(&pairs[2]) / 5.0) && size(&pairs[0]) < 1.1f64.ln() {
-                pairs[2]
-            } else {
-                most
-            };
-            if new <= old && is_only_worse {
+            let [old, new] = telling_latencies(call);
+            if new <= old && is_only_worse(call) {
                 return "slower for the same requests".to_owned();
             }
             let slower = if new > old { "slower" } else { "faster" };
@@ -96,6 +89,29 @@ pub(super) fn what(call: &CallChange) -> String {
         }
     };
     call.changed.iter().map(aspect).collect::<Vec<_>>().join(", ")
+}
+
+/// Whether [`what`] says "slower" of a call that became worse.
+pub(super) fn is_slower(call: &CallChange) -> bool {
+    let [old, new] = telling_latencies(call);
+    call.severity.is_some() && call.changed.contains(&Aspect::Latency) && (new > old || is_only_worse(call))
+}
+
+/// With another mix of requests, the totals may improve although each kind is worse.
+fn is_only_worse(call: &CallChange) -> bool {
+    call.severity.is_some() && call.changed.len() == 1
+}
+
+/// The old and the new median or 95th percentile, whichever changed more. If both hardly did, only few calls are slower, and
+/// the 99th percentile tells.
+fn telling_latencies(call: &CallChange) -> [u64; 2] {
+    let (base, head) = (call.base.unwrap_or_default(), call.head.unwrap_or_default());
+    let [p50, p95, p99] = [[base.p50_ns, head.p50_ns], [base.p95_ns, head.p95_ns], [base.p99_ns, head.p99_ns]];
+    let size = |[old, new]: [u64; 2]| ((new + 1) as f64 / (old + 1) as f64).ln().abs();
+
+    let most = if size(p95) > size(p50) { p95 } else { p50 };
+    let slight = 1.1f64.ln();
+    if size(most) < slight.max(size(p99) / 5.0) && size(p50) < slight { p99 } else { most }
 }
 
 /// Calls, errors and percentiles, before and after.

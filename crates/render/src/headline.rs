@@ -10,9 +10,10 @@ pub fn headline(report: &Report) -> String {
     headline_with(report, findings(report))
 }
 
-/// The headline beside a cause or a race that is no finding.
-pub(super) fn beside_a_problem(report: &Report) -> String {
-    headline_with(report, findings_or(report, "no other findings"))
+/// The headline with other words for "no findings", or with none.
+pub(super) fn instead_of_no_findings(report: &Report, words: Option<&str>) -> String {
+    let findings = findings_or(report, words.unwrap_or_default());
+    headline_with(report, findings.filter(|findings| !findings.is_empty()))
 }
 
 fn headline_with(report: &Report, findings: Option<String>) -> String {

@@ -5,8 +5,8 @@
 
 use crate::numbers::{clock, count, counted, duration};
 use crate::outcome::{
-    Analysis, Confidence, Finding, HarmEffect, Incident, IncidentHarm, PathStep, Report, RequestCost, RootCause,
-    ServerFault, Severity, SlowTrace, Tables, Waterfall, WaterfallRow,
+    Analysis, Confidence, Finding, HarmEffect, IncidentHarm, LiveIncident, LiveSuspect, PathStep, Report, RequestCost,
+    RootCause, ServerFault, Severity, SlowTrace, Tables, Waterfall, WaterfallRow,
 };
 
 /// The most requests, or parts of a critical path, that are named.
@@ -230,8 +230,7 @@ pub(crate) fn when(report: &Report, start_ns: Option<u64>, end_ns: Option<u64>) 
 }
 
 /// Such as "120 of 300 `GET /cart` requests were slow".
-pub(crate) fn harm(incident: &Incident) -> Option<String> {
-    let IncidentHarm { service, operation, unit, effect, harmed, of } = incident.harm.as_ref()?;
+pub(crate) fn harm(IncidentHarm { service, operation, unit, effect, harmed, of }: &IncidentHarm) -> String {
     let number = of.map_or_else(|| count(*harmed), |all| format!("{} of {}", count(*harmed), count(all)));
     let plural = if of.unwrap_or(*harmed) == 1 { "" } else { "s" };
     let were = if *harmed == 1 { "was" } else { "were" };
@@ -246,7 +245,7 @@ pub(crate) fn harm(incident: &Incident) -> Option<String> {
         HarmEffect::Degraded => "had a part that failed or is missing".to_owned(),
         HarmEffect::SlowOrFailed => format!("failed or {were} slow"),
     };
-    Some(format!("{number} {which} {what}"))
+    format!("{number} {which} {what}")
 }
 
 /// What a suspect is said to be; the subject is its name.
@@ -280,6 +279,22 @@ pub(crate) fn name(cause: &RootCause) -> String {
         (Some(other), Some(instance)) => format!("the connection between {instance} and {other}"),
         (None, Some(instance)) => format!("{} on {instance}", service(cause)),
         (None, None) => service(cause).to_owned(),
+    }
+}
+
+/// The suspect of a live incident.
+pub(crate) fn live_name(LiveSuspect { service, instance, .. }: &LiveSuspect) -> String {
+    let service = if service.is_empty() { "the service" } else { service };
+    instance.as_ref().map_or_else(|| service.to_owned(), |instance| format!("{service} on {instance}"))
+}
+
+/// Such as "since 14:03:12", or "14:03:12 to 14:09:40". `time` writes its start.
+pub(crate) fn live_period(incident: &LiveIncident, time: fn(u64) -> String) -> String {
+    let before = if incident.is_start_known { "" } else { "before " };
+    let start = time(incident.start_ns);
+    match incident.end_ns {
+        Some(end_ns) => format!("from {before}{start} to {} UTC", clock(end_ns)),
+        None => format!("since {before}{start} UTC"),
     }
 }
 

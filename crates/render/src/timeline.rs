@@ -55,33 +55,45 @@ pub(crate) fn timeline(example: &Violation, width: usize) -> String {
     out
 }
 
-/// Where the first `limit` operations are recorded, a line each: `history.jsonl:263  read → 1`. A span also has the
-/// time of its call, its trace and its server.
-pub(super) fn sources(example: &Violation, limit: usize) -> Vec<String> {
-    let mut lines = Vec::new();
-    for operation in &example.operations {
+/// Where an operation is recorded, in three parts: `history.jsonl:263  read → 1`. A span also has the time of its call, its trace
+/// and its server.
+pub(super) struct SourceLine {
+    pub time: String,
+    pub source: String,
+    pub operation: String,
+}
+
+impl SourceLine {
+    pub(super) fn of(operation: &ViolatingOperation) -> Self {
         let place = operation.place.as_ref().map(|Place { input, position }| match position {
             Position::Line(line) => format!("{input}:{line}"),
             Position::Row(row) => format!("{input}, row {row}"),
             Position::Byte(byte) => format!("{input}, byte {byte}"),
         });
-        let trace = operation.trace_id.as_ref().map(|id| format!("trace {id}"));
-        if place.is_none() && trace.is_none() {
-            continue;
-        }
-
-        let time = match operation.call_ns {
-            Some(call) if trace.is_some() => format!("{}  ", time_of_event(call)),
-            _ => String::new(),
-        };
         // One line of OTLP has many spans.
+        let trace = operation.trace_id.as_ref().map(|id| format!("trace {id}"));
         let span = operation.span_id.as_ref().map(|id| format!("span {id}"));
-        let source = Vec::from_iter([place, trace, span].into_iter().flatten()).join(", ");
+
+        let call = operation.call_ns.filter(|_| trace.is_some());
         let server = operation.server.as_ref().map(|server| format!("  on {server}")).unwrap_or_default();
         let role = if operation.is_context { "  (context)" } else { "" };
-        lines.push(format!("{time}{source}  {}{server}{role}", label(operation)));
+        Self {
+            time: call.map_or_default(|call| format!("{}  ", time_of_event(call))),
+            source: Vec::from_iter([place, trace, span].into_iter().flatten()).join(", "),
+            operation: format!("{}{server}{role}", label(operation)),
+        }
     }
+}
 
+/// A line for each operation that has a place or a trace, at most `limit`.
+pub(super) fn sources(example: &Violation, limit: usize) -> Vec<String> {
+    let located = example.operations.iter().filter(|of| of.place.is_some() || of.trace_id.is_some());
+    let line = |SourceLine { time, source, operation }| format!("{time}{source}  {operation}");
+    limited(located.map(SourceLine::of).map(line).collect(), limit)
+}
+
+/// The first lines, and one that counts the others.
+pub(super) fn limited(mut lines: Vec<String>, limit: usize) -> Vec<String> {
     if lines.len() > limit {
         let omitted = lines.len() - limit;
         lines.truncate(limit);

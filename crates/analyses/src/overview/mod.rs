@@ -18,14 +18,14 @@ pub use {
 };
 
 use crate::calls::waiting::aligned;
-use crate::calls::{Call, Failures, Family, Gap, Operation, Sampling, ServiceCalls, ServiceGraph};
+use crate::calls::{Call, Failures, Family, Gap, Operation, Sampling, ServiceCalls, ServiceGraph, UnservedCalls};
 use crate::causal::{CausalOutline, Diagnosis, ExactOrder, span_ref};
 use crate::latency::{Bottlenecks, TracePath, costliest_requests};
 use crate::outcome::{
     Analysis, CausalSummary, Changes, Dependency, ExactSummary, OperationStats, PathStep, SpanRef, Summary, Tables,
 };
 use crate::statistics::grouped;
-use crate::store::{SpanStore, StoredSpan, Sym};
+use crate::store::{SpanKind, SpanStore, StoredSpan, Sym};
 use causet_checkers::order::Sort;
 use slowest::slowest;
 use std::collections::{BTreeMap, BTreeSet};
@@ -179,6 +179,10 @@ fn dependencies(store: &SpanStore, graph: &CausalOutline, asked: Asked<'_>) -> V
     };
     let mut rows: Vec<Dependency> = edges.into_iter().map(dependency).collect();
     rows.order_by_number(|row| std::cmp::Reverse(row.calls));
+
+    if store.failed_spans().ones().any(|span| store.span(span).kind() == SpanKind::Client) {
+        UnservedCalls::of(store, graph.family(), asked).add_to(&mut rows);
+    }
     rows
 }
 

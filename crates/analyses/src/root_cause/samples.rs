@@ -2,7 +2,7 @@
 
 use super::calls::request::{Request, Seen};
 use super::facts::{Fact, FactTable};
-use crate::statistics::mixed;
+use crate::statistics::{mixed, quantiles};
 use serde::{Deserialize, Serialize};
 use std::sync::{Arc, OnceLock};
 
@@ -246,7 +246,7 @@ impl Samples {
 
     /// The median duration of the whole spans, of which the place may be only a part.
     pub(super) fn median_span_ms(&self) -> f64 {
-        super::shift::quantile_ms(self.kept().iter().map(|request| request.whole_ns).collect(), 0.5)
+        quantile_ms(self.kept().iter().map(|request| request.whole_ns).collect(), 0.5)
     }
 
     /// The key up to which a trimmed sample has all requests.
@@ -262,6 +262,10 @@ impl Samples {
     pub(super) fn kept(&self) -> &[Observation] {
         self.kept.get()
     }
+}
+
+pub(super) fn quantile_ms(mut durations_ns: Vec<u64>, q: f64) -> f64 {
+    quantiles(&mut durations_ns, [q])[0] as f64 / 1e6
 }
 
 pub(super) fn ascending(values: impl Iterator<Item = f64>) -> Vec<f64> {

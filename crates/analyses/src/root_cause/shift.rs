@@ -4,10 +4,10 @@
 //! So a change of all calls, a slow tail and a slow instance are measured alike, and a few slow requests in the
 //! reference only affect its highest quantiles.
 
-use super::samples::{Observation, RequestTimes, Samples, ascending};
+use super::samples::{Observation, RequestTimes, Samples, ascending, quantile_ms};
 use super::significance::{MIN_REQUESTS, Test};
 use crate::change::{self, CHANCE, Durations, LatencyChange, RESOLUTION_MS, Slowdown};
-use crate::statistics::{grouped, nearest_rank, quantiles, sorted};
+use crate::statistics::{grouped, nearest_rank, sorted};
 use foldhash::HashMap;
 
 /// Smaller effects are never reported, so that they need no description.
@@ -140,10 +140,6 @@ fn potential(normal: &RequestTimes, now: &RequestTimes, ascending: [&[f64]; 2]) 
     let calls_per_request = (normal.calls + now.calls) as f64 / durations.len() as f64;
     let request_ms = quantile_ms([&*normal.durations_ns, &now.durations_ns].concat(), 0.25);
     ((median(slowest) - median(fastest)) * calls_per_request / (request_ms + RESOLUTION_MS)).ln_1p()
-}
-
-pub(super) fn quantile_ms(mut durations_ns: Vec<u64>, q: f64) -> f64 {
-    quantiles(&mut durations_ns, [q])[0] as f64 / 1e6
 }
 
 fn quantile(ascending: &[f64], q: f64) -> f64 {

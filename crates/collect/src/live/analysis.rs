@@ -1,29 +1,35 @@
 //! Analyzes the window as `causet analyze` does, and tells what is new.
 //!
 //! The search for causes needs normal traces, which leave the window while an incident lasts. So the traces before its onset
-//! are kept, and become the reference once the search no longer finds it.
+//! are kept as the reference, until the window has no more traces of any incident. Otherwise an incident would be the measure
+//! for what follows it, and its end a change like any other.
 
-use causet_analyses::detect::Settings;
-use causet_analyses::root_cause::{self, FINDING};
+use super::incident::{Likeness, Tick};
+use super::incidents::Incidents;
+use super::sighting::{Sighting, sightings};
+use crate::CollectOptions;
+use crate::storage::incident_log::{EarlierIncidents, IncidentLog};
+use causet_analyses::root_cause::FINDING;
 use causet_pipeline::{AnalyzeOptions, Context, Data};
-use causet_report::outcome::{Confidence, Report, RootCause, Severity};
+use causet_report::outcome::{Report, Severity};
+use causet_traces::private::Privacy;
+use causet_traces::store::SpanStore;
 use std::collections::BTreeMap;
+use std::ops::Range;
 use std::time::{Duration, Instant};
 
 /// Fewer traces are no sample of normal operation.
 const MIN_REFERENCE_TRACES: usize = 30;
-/// A change that lasts this long is the new normal.
-const MAX_REFERENCE_AGE: Duration = Duration::from_secs(3600);
-/// What was reported is news again after it was absent for this long. Near a threshold, or while a service restarts, it
-/// comes and goes.
+/// The longest window. A span with a wrong time must not make a later run read the whole store.
+const MAX_PERIOD_NS: u64 = 600_000_000_000;
+/// A finding is news again after it was absent for this long. Near a threshold, or while a service restarts, it comes and goes.
 const MEMORY: Duration = Duration::from_secs(60);
 
 /// The traces before an incident.
 struct Reference {
-    /// The suspect.
-    service: String,
     options: AnalyzeOptions,
-    since: Instant,
+    /// The time in which they began.
+    period: Range<u64>,
 }
 
 /// What is kept from one analysis to the next.
@@ -31,70 +37,97 @@ pub(super) struct Analyst {
     search: AnalyzeOptions,
     /// Without limits: what was received is analyzed even if the collector is to stop.
     pub(super) context: Context,
+    pub(super) privacy: Privacy,
     reference: Option<Reference>,
     /// By fingerprint: the highest severity that was reported, and when the finding was last seen.
     findings: BTreeMap<String, (Severity, Instant)>,
-    /// By service and whether it fails: when it was last a cause. Instances change with each restart.
-    suspects: BTreeMap<(String, bool), Instant>,
+    pub(super) incidents: Incidents,
 }
 
-fn fails(cause: &RootCause) -> bool {
-    matches!(cause.fault.as_deref(), Some("error" | "unavailable"))
-}
-
-/// The causes that are worth an alarm. A search that is repeated every second finds each hiccup of a machine, so a slowdown
-/// must also matter to requests.
-fn likely(report: &Report) -> impl Iterator<Item = &RootCause> {
-    let is_minor = |cause: &RootCause| {
-        !fails(cause)
-            && report.analysis.fault_of(cause).is_none()
-            && root_cause::finding_of(&report.analysis, cause).is_some_and(|found| found.severity == Severity::Low)
-    };
-    report.analysis.root_causes.iter().filter(move |cause| cause.confidence > Confidence::Low && !is_minor(cause))
+/// An analysis of the window.
+pub(super) struct Analyzed {
+    pub report: Report,
+    /// The findings that were not reported yet, and what has happened to incidents.
+    pub news: Option<Report>,
 }
 
 impl Analyst {
-    pub(super) fn new(thresholds: &Settings) -> Self {
-        let search = AnalyzeOptions { search: true, thresholds: thresholds.clone(), ..AnalyzeOptions::default() };
+    pub(super) fn new(options: &CollectOptions) -> Self {
+        let thresholds = options.thresholds.clone();
         Self {
-            search,
+            search: AnalyzeOptions { search: true, thresholds, ..AnalyzeOptions::default() },
             context: Context::default(),
+            privacy: Privacy::default(),
             reference: None,
             findings: BTreeMap::new(),
-            suspects: BTreeMap::new(),
+            incidents: Incidents::new(options.lasting_after),
         }
     }
 
-    pub(super) fn analyze(&mut self, data: &Data, now: Instant) -> Option<Report> {
-        let searched = causet_pipeline::analyze(data, &self.search, &self.context).ok()?;
-        if let Some(Reference { service, options, since }) = &self.reference {
-            if searched.analysis.root_causes.iter().any(|cause| cause.service == *service && cause.onset_ns.is_some()) {
-                return Some(searched);
-            }
-            let compared = causet_pipeline::analyze(data, options, &self.context).ok()?;
-            if now - *since < MAX_REFERENCE_AGE && likely(&compared).any(|cause| cause.service == *service) {
-                return Some(compared);
-            }
+    /// Continues the incidents of an earlier run.
+    pub(super) fn resume(&mut self, EarlierIncidents { log, normal }: EarlierIncidents) {
+        self.reference = log.reference.and_then(|period| Reference::of(&normal, period, &self.search, &self.context));
+        self.incidents.resume(log.incidents, self.reference.is_some());
+    }
+
+    /// What a later run needs for that. If only one in so many traces is analyzed, it reads a period that is shorter by as much.
+    pub(super) fn log(&self, one_in: u64) -> IncidentLog {
+        let shortened = |Range { start, end }: Range<u64>| end - (end - start).min(MAX_PERIOD_NS) / one_in.max(1)..end;
+        let reference = self.reference.as_ref().map(|reference| shortened(reference.period.clone()));
+        IncidentLog { incidents: self.incidents.records(), reference }
+    }
+
+    /// `tick` gets the times of the spans from the analysis.
+    pub(super) fn analyze(&mut self, data: &Data, tick: Tick) -> Option<Analyzed> {
+        let options = self.reference.as_ref().map_or(&self.search, |reference| &reference.options);
+        let report = causet_pipeline::analyze(data, options, &self.context).ok()?;
+        let summary = report.analysis.summary.unwrap_or_default();
+        let tick = Tick { first_ns: summary.start_ns, last_ns: summary.end_ns, ..tick };
+
+        let mut seen = sightings(&report.analysis, data, &self.privacy);
+        if self.reference.is_some() {
+            self.add_chronic(data, &mut seen);
         }
-        self.reference = likely(&searched).find_map(|cause| self.reference_before(cause, data, now));
-        Some(searched)
-    }
+        for sighting in &seen {
+            let Sighting { start_ns, end_ns, severity, suspect, .. } = sighting;
+            log::debug!("at {}, sighted from {start_ns:?} to {end_ns:?}: {severity} {suspect:?}", tick.last_ns);
+        }
 
-    fn reference_before(&self, cause: &RootCause, data: &Data, now: Instant) -> Option<Reference> {
-        let (spans, onset) = (&data.spans, cause.onset_ns?);
-        let mut is_normal = vec![true; spans.traces().len()];
-        spans.iter().filter(|span| span.start() >= onset).for_each(|span| is_normal[span.trace()] = false);
-        (is_normal.iter().filter(|is_normal| **is_normal).count() >= MIN_REFERENCE_TRACES).then(|| {
-            let mut options = self.search.clone();
-            options.compare_with(spans, self.context.routes(), |span| is_normal[spans.span(span).trace()]);
-            Reference { service: cause.service.clone(), options, since: now }
-        })
-    }
-
-    /// Findings and suspects that were not reported yet.
-    pub(super) fn news(&mut self, report: &Report, now: Instant) -> Option<Report> {
         let mut news = Report::new("collect");
-        // Causes are announced as such.
+        self.add_new_findings(&report, tick.now, &mut news);
+        self.incidents.update(&seen, tick, &mut news, |onset| {
+            if let Some(onset) = onset.filter(|_| self.reference.is_none()) {
+                self.reference =
+                    Reference::of(&data.spans, tick.first_ns.min(onset)..onset, &self.search, &self.context);
+            }
+            self.reference.is_some()
+        });
+        if !self.incidents.need_reference() {
+            self.reference = None;
+        }
+
+        let is_empty = news.analysis.findings.is_empty() && news.incident_news.is_empty();
+        Some(Analyzed { report, news: (!is_empty).then_some(news) })
+    }
+
+    /// An incident that was there before the reference is a part of it.
+    fn add_chronic(&self, data: &Data, seen: &mut Vec<Sighting>) {
+        if self.incidents.chronic().next().is_none() {
+            return;
+        }
+        let Ok(searched) = causet_pipeline::analyze(data, &self.search, &self.context) else { return };
+
+        let found = sightings(&searched.analysis, data, &self.privacy);
+        for incident in self.incidents.chronic() {
+            let is_of_it = |sighting: &&Sighting| incident.resembles(sighting, Likeness::SameService);
+            if !seen.iter().any(|known| is_of_it(&known)) {
+                seen.extend(found.iter().find(is_of_it).cloned());
+            }
+        }
+    }
+
+    fn add_new_findings(&mut self, report: &Report, now: Instant, news: &mut Report) {
+        // Causes are announced with their incidents.
         for finding in report.analysis.findings.iter().filter(|finding| finding.rule != FINDING.id) {
             let known = self.findings.get(&finding.fingerprint).map(|(severity, _)| *severity);
             if known < Some(finding.severity) {
@@ -102,16 +135,23 @@ impl Analyst {
             }
             self.findings.insert(finding.fingerprint.clone(), (finding.severity.max(known.unwrap_or_default()), now));
         }
-        for cause in likely(report) {
-            // A server of a cluster keeps its name, and the fault of another one is news.
-            let server = report.analysis.fault_of(cause).and_then(|fault| fault.instance.as_ref());
-            if self.suspects.insert((server.unwrap_or(&cause.service).clone(), fails(cause)), now).is_none() {
-                news.analysis.root_causes.push(cause.clone());
-            }
-        }
         self.findings.retain(|_, (_, seen)| now - *seen < MEMORY);
-        self.suspects.retain(|_, seen| now - *seen < MEMORY);
-        let is_empty = news.analysis.findings.is_empty() && news.analysis.root_causes.is_empty();
-        (!is_empty).then_some(news)
+    }
+}
+
+impl Reference {
+    /// The traces whose spans all begin in a period; `None` if they are too few.
+    fn of(spans: &SpanStore, period: Range<u64>, search: &AnalyzeOptions, context: &Context) -> Option<Self> {
+        let mut is_normal = vec![true; spans.traces().len()];
+        for span in spans.iter().filter(|span| span.is_timed() && !period.contains(&span.start())) {
+            is_normal[span.trace()] = false;
+        }
+        if is_normal.iter().filter(|is_normal| **is_normal).count() < MIN_REFERENCE_TRACES {
+            return None;
+        }
+
+        let mut options = search.clone();
+        options.compare_with(spans, context.routes(), |span| is_normal[spans.span(span).trace()]);
+        Some(Self { options, period })
     }
 }

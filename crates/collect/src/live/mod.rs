@@ -10,23 +10,28 @@ mod consistency;
 #[cfg(test)]
 mod equality;
 mod final_check;
+mod incident;
+mod incidents;
 mod offsets;
 mod onsets;
 mod reports;
+mod sighting;
 mod summary;
 #[cfg(test)]
 mod tests;
 mod traffic;
 
+pub(crate) use reports::key_path;
 pub(crate) use summary::CheckSummary;
 pub use traffic::LiveTraces;
 
 use super::CollectOptions;
 use super::counters::Counters;
 use super::journal::JournalKeeper;
+use super::storage::incident_log::EarlierIncidents;
 use super::storage::tail::Tail;
 use causet_pipeline::{CheckOptions, Context, Data};
-use causet_report::outcome::Report;
+use causet_report::outcome::{LiveIncident, Report};
 use causet_traces::store::{SpanLog, SpanStore};
 use consistency::Consistency;
 use final_check::Undecided;
@@ -62,12 +67,13 @@ pub(super) struct Live {
     counters: Arc<Counters>,
 }
 
-/// What the checks know about the time before the collector began.
+/// What is known about the time before the collector began.
 pub(super) struct Past {
     pub tail: Option<Arc<Tail>>,
     /// The time up to which an earlier run has judged the operations in the tail.
     pub judged_until: Option<i64>,
     pub journal: Arc<JournalKeeper>,
+    pub incidents: EarlierIncidents,
 }
 
 /// The traces of the last minute, and their analysis.
@@ -75,6 +81,8 @@ pub(super) struct Past {
 pub struct Snapshot {
     pub data: Arc<Data>,
     pub report: Report,
+    /// The open and the earlier ones, the latest first.
+    pub incidents: Vec<LiveIncident>,
     /// One in this many traces is analyzed.
     pub one_in: u64,
 }
@@ -107,36 +115,24 @@ impl Live {
     /// Starts to judge. `latest` gets the analysis of the traces.
     pub(super) fn start(
         options: &CollectOptions,
-        past: &Past,
+        past: Past,
         counters: &Arc<Counters>,
         publish: &Publish,
         latest: &Arc<Mutex<Snapshot>>,
         context: &Context,
     ) -> Self {
         let (checks, summaries) =
-            options.checks.iter().map(|check| start_check(check, options, past, counters, publish, context)).unzip();
+            options.checks.iter().map(|check| start_check(check, options, &past, counters, publish, context)).unzip();
+
         let mut traces = LiveTraces::new(options, Instant::now());
         traces.counters = Arc::clone(counters);
         traces.analyst.context = context.only_routes();
+        traces.analyst.privacy = context.privacy().for_another_report();
+        traces.analyst.resume(past.incidents);
+        latest.lock().unwrap_or_else(PoisonError::into_inner).incidents = traces.analyst.incidents.records();
+
         let share = Arc::clone(&traces.share);
-        let (publish, shown) = (Arc::clone(publish), Arc::clone(latest));
-        let privacy = context.privacy().for_another_report();
-        let traces = Worker::start(ANALYZE_PERIOD, ANALYSIS_REST, move |task, now| match task {
-            Task::Add(spans) => traces.add(&spans.without_marks(), now),
-            Task::AddLogs(records) => traces.add_logs(records),
-            Task::Miss => traces.miss(now),
-            Task::Resume(..) | Task::TimeOut(_) => {}
-            Task::Judge | Task::End => {
-                let Some((snapshot, news)) = traces.judge(now, matches!(task, Task::End)) else { return };
-                if let Some(mut news) = news {
-                    privacy.learn(&snapshot.data.spans);
-                    privacy.conceal(&mut news);
-                    drop(privacy.take_learned());
-                    publish(&news);
-                }
-                *shown.lock().unwrap_or_else(PoisonError::into_inner) = snapshot;
-            }
-        });
+        let traces = start_analysis(traces, options, publish, latest, context);
         Self { checks, summaries, traces, share, counters: Arc::clone(counters) }
     }
 
@@ -193,6 +189,45 @@ impl Live {
             .map(|summary| std::mem::take(&mut *summary.lock().unwrap_or_else(PoisonError::into_inner)))
             .collect()
     }
+}
+
+/// Starts the thread that analyzes traces.
+fn start_analysis(
+    mut traces: LiveTraces,
+    options: &CollectOptions,
+    publish: &Publish,
+    latest: &Arc<Mutex<Snapshot>>,
+    context: &Context,
+) -> Worker {
+    let (publish, shown) = (Arc::clone(publish), Arc::clone(latest));
+    let privacy = context.privacy().for_another_report();
+    let folder = options.store.as_ref().map(|store| store.folder.clone());
+    let context = context.clone();
+
+    Worker::start(ANALYZE_PERIOD, ANALYSIS_REST, move |task, now| match task {
+        Task::Add(spans) => traces.add(&spans.without_marks(), now),
+        Task::AddLogs(records) => traces.add_logs(records),
+        Task::Miss => traces.miss(now),
+        Task::Resume(..) | Task::TimeOut(_) => {}
+        Task::Judge | Task::End => {
+            let Some((snapshot, news)) = traces.judge(now, matches!(task, Task::End)) else { return };
+            let (data, one_in) = (Arc::clone(&snapshot.data), snapshot.one_in);
+            *shown.lock().unwrap_or_else(PoisonError::into_inner) = snapshot;
+            let Some(mut news) = news else { return };
+
+            // Whoever reads an announcement can rely on the gauge, and on the next run.
+            if let Some(folder) = folder.as_ref().filter(|_| !news.incident_news.is_empty())
+                && let Err(error) = traces.analyst.log(one_in).write(folder)
+            {
+                context.warn(&format!("{}: {error}; a restart would forget the latest incidents", folder.display()));
+            }
+
+            privacy.learn(&data.spans);
+            privacy.conceal(&mut news);
+            drop(privacy.take_learned());
+            publish(&news);
+        }
+    })
 }
 
 /// Starts the thread of one check. It fills in the summary when it ends.

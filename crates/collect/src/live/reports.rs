@@ -71,7 +71,7 @@ impl Reporter for Reports {
     fn check(&self, key: &Value, history: History) -> Result<Report, String> {
         let is_withheld = !self.options.lenient && history.functions().find(UNKNOWN_WRITE).is_some();
         let mut data = Data::default();
-        data.inputs.push(InputAccount { path: path(key), ..InputAccount::default() });
+        data.inputs.push(InputAccount { path: key_path(key), ..InputAccount::default() });
         let recording =
             Recording { has_numerals: self.has_numerals.load(Ordering::Relaxed), ..history.recording().clone() };
         data.histories.push((0, history.recorded(recording)));
@@ -97,7 +97,7 @@ impl Reporter for Reports {
             return weighed;
         }
 
-        let (input, property) = (&path(key), "linearizable");
+        let (input, property) = (&key_path(key), "linearizable");
         let (known_as, options) =
             (self.options.known_as.as_deref().unwrap_or_default(), &self.options.model_options[..]);
         let about =
@@ -152,7 +152,7 @@ fn withdrawn(result: &CheckResult, why: &str) -> CheckResult {
 }
 
 /// The name of an object in reports, so that a correction can be told from that of another one.
-fn path(key: &Value) -> String {
+pub(crate) fn key_path(key: &Value) -> String {
     match key {
         Value::Nil => "live".to_owned(),
         key => format!("live/{}", key.as_str().map_or_else(|| key.to_string(), str::to_owned)),

@@ -7,8 +7,9 @@
 //! is only analyzed if it is whole.
 
 use super::Snapshot;
-use super::analysis::Analyst;
+use super::analysis::{Analyst, Analyzed};
 use super::arrival::{Arrivals, DEADLINE};
+use super::incident::Tick;
 use crate::CollectOptions;
 use crate::counters::Counters;
 use crate::hashes::{mix, text_hash};
@@ -44,6 +45,8 @@ pub struct LiveTraces {
     pub(super) analyst: Analyst,
     /// Whether the window has changed since it was analyzed.
     is_changed: bool,
+    /// The number of traces that were ever completed.
+    completed: u64,
     /// Traces are analyzed if their hash is at most this.
     pub(super) share: Arc<AtomicU64>,
     /// Traces with a greater hash that begin before this time may have begun earlier.
@@ -61,8 +64,9 @@ impl LiveTraces {
             gone: BTreeMap::new(),
             logs: SpanLogs::default(),
             strays: (now, BTreeSet::new()),
-            analyst: Analyst::new(&options.thresholds),
+            analyst: Analyst::new(options),
             is_changed: false,
+            completed: 0,
             share: Arc::new(AtomicU64::new(u64::MAX)),
             doubtful: (0, now + options.delay),
             counters: Arc::default(),
@@ -111,11 +115,15 @@ impl LiveTraces {
             return None;
         }
         data.spans.join_logs(&mut self.logs);
-        let mut report = self.analyst.analyze(&data, now)?;
+
+        let oldest = self.arrivals.traces.values().filter_map(|trace| trace.complete).min().unwrap_or(now);
+        let tick = Tick { now, oldest, traces: self.completed, first_ns: 0, last_ns: 0, is_end };
+        let Analyzed { mut report, news } = self.analyst.analyze(&data, tick)?;
         "collect".clone_into(&mut report.command);
-        let news = self.analyst.news(&report, now);
+
+        let incidents = self.analyst.incidents.records();
         let one_in = (u64::MAX as f64 / self.share.load(Ordering::Relaxed).max(1) as f64).round() as u64;
-        Some((Snapshot { data: Arc::new(data), report, one_in }, news))
+        Some((Snapshot { data: Arc::new(data), report, incidents, one_in }, news))
     }
 
     fn is_complete(&self, trace: u128) -> bool {
@@ -126,6 +134,7 @@ impl LiveTraces {
     fn complete(&mut self, now: Instant, is_end: bool) {
         let completed = self.arrivals.complete(now, is_end);
         self.is_changed |= !completed.is_empty();
+        self.completed += completed.len() as u64;
         let broken = completed.into_iter().filter(|(id, is_whole)| !is_whole && self.arrivals.traces[id].is_doubtful);
         let broken: BTreeSet<u128> = broken.map(|(id, _)| id).collect();
         if !broken.is_empty() {

@@ -3,11 +3,17 @@
 //! The page works without JavaScript; with it, the server pushes new content. It loads nothing from elsewhere.
 
 mod content;
-mod earlier;
+mod headline;
 pub(super) mod response;
 pub(super) mod search;
+mod store_check;
+mod verdicts;
 
+pub(super) use verdicts::Verdicts;
+
+use super::CollectOptions;
 use super::counters::Counters;
+use super::gauge;
 use super::live::Snapshot;
 use super::receive::body::Allowance;
 use super::receive::hosts;
@@ -15,12 +21,11 @@ use super::receive::protocol::Body;
 use super::receive::receiver::{Receiver, has_token};
 use super::receive::refusals::Refusals;
 use super::storage::segments::{Readiness, Segments};
-use causet_pipeline::{CheckOptions, Context, Inputs};
+use causet_pipeline::{Context, Inputs};
 use causet_platform::net::hosts::Hosts;
 use causet_render::live::{self, SECONDS};
-use causet_report::outcome::{Answer, CheckResult, Report};
 use content::Drawn;
-use earlier::EarlierRuns;
+use headline::Checks;
 use http_body_util::BodyExt;
 use http_body_util::channel::Channel;
 use hyper::body::{Bytes, Incoming};
@@ -29,15 +34,14 @@ use hyper::{Method, Request, Response, StatusCode};
 use jiff::Timestamp;
 use response::{html, text};
 use search::{Route, SearchPages};
-use std::collections::{BTreeSet, VecDeque};
+use std::collections::VecDeque;
 use std::net::SocketAddr;
 use std::sync::atomic::Ordering;
 use std::sync::{Arc, Mutex, MutexGuard, OnceLock, PoisonError};
 use std::time::Duration;
+use store_check::StoreCheck;
 use tokio::sync::Semaphore;
 
-/// Violations that are shown.
-const VIOLATIONS: usize = 20;
 /// Browsers that are connected at the same time.
 const VIEWERS: usize = 32;
 /// A browser that takes nothing for this long is disconnected. It connects again when it is back.
@@ -51,7 +55,8 @@ pub(super) struct Page {
     pub counters: Arc<Counters>,
     pub allowance: Arc<Allowance>,
     pub latest: Arc<Mutex<Snapshot>>,
-    pub violations: Arc<Violations>,
+    verdicts: Arc<Mutex<Verdicts>>,
+    has_checks: bool,
     /// Spans received in each of the last seconds.
     pub rates: Mutex<VecDeque<u64>>,
     drawn: Mutex<Drawn>,
@@ -64,7 +69,7 @@ pub(super) struct Page {
     /// Of the store, if there is one.
     pub readiness: Option<Readiness>,
     search: Arc<SearchPages>,
-    earlier: EarlierRuns,
+    store_check: Arc<StoreCheck>,
     pub context: Context,
 }
 
@@ -76,64 +81,23 @@ fn now_ns() -> u64 {
     u64::try_from(Timestamp::now().as_nanosecond()).unwrap_or_default()
 }
 
-/// What the checks have announced.
-#[derive(Default)]
-pub(super) struct Violations {
-    latest: Mutex<content::LatestViolations>,
-    /// All violated pairs of a property and an object.
-    standing: Mutex<BTreeSet<[String; 2]>>,
-}
-
-impl Violations {
-    /// Keeps the violations and corrections of a report.
-    pub(super) fn keep(&self, report: &Report) {
-        let content::LatestViolations { violations, total, summary } = &mut *lock(&self.latest);
-        let mut standing = lock(&self.standing);
-        if let Some(latest) = causet_render::announced_summaries(report).last() {
-            *summary = Some(latest.to_owned());
-        }
-
-        let now = now_ns();
-        for result in &report.results {
-            violations.retain(|(_, known)| known.property != result.property || known.input != result.input);
-            violations.push_front((now, result.clone()));
-
-            let pair = [result.property.clone(), result.input.clone()];
-            if result.answer == Answer::Violated {
-                *total += u64::from(standing.insert(pair));
-            } else {
-                *total -= u64::from(standing.remove(&pair));
-            }
-        }
-        violations.truncate(VIOLATIONS);
-    }
-
-    /// Adds the results of earlier runs, which ended at `end_ns` and which no late span can withdraw.
-    fn keep_earlier(&self, results: impl Iterator<Item = CheckResult>, end_ns: u64) {
-        let content::LatestViolations { violations, total, .. } = &mut *lock(&self.latest);
-        for result in results {
-            let operations = result.counterexamples.iter().flat_map(|example| &example.operations);
-            let time = operations.filter_map(|operation| u64::try_from(operation.return_ns?).ok()).max();
-            *total += u64::from(result.answer == Answer::Violated);
-            violations.push_back((time.unwrap_or(end_ns), result));
-            violations.truncate(VIOLATIONS);
-        }
-    }
-}
-
 impl Page {
     pub(super) fn new(
         receiver: &Receiver,
         latest: Arc<Mutex<Snapshot>>,
-        violations: Arc<Violations>,
-        checks: Vec<CheckOptions>,
+        verdicts: Arc<Mutex<Verdicts>>,
+        options: &CollectOptions,
     ) -> Self {
         let store = Inputs::new(receiver.segments.iter().map(|segments| segments.folder.display().to_string()));
+        let (checks, context) = (options.checks.clone(), receiver.context.clone());
+        let search = Arc::new(SearchPages::new(store, Vec::new(), checks, context, Some(SEARCH_BYTES)));
+        let store_check = Arc::new(StoreCheck::new(Arc::clone(&search), Arc::clone(&verdicts), options.delay));
         Self {
             counters: Arc::clone(&receiver.counters),
             allowance: Arc::clone(&receiver.allowance),
             latest,
-            violations,
+            verdicts,
+            has_checks: !options.checks.is_empty(),
             rates: Mutex::default(),
             drawn: Mutex::default(),
             viewers: Arc::new(Semaphore::new(VIEWERS)),
@@ -142,8 +106,8 @@ impl Page {
             hosts: Arc::clone(&receiver.hosts),
             refusals: Arc::clone(&receiver.refusals),
             readiness: receiver.segments.as_ref().map(Segments::readiness),
-            search: Arc::new(SearchPages::new(store, Vec::new(), checks, receiver.context.clone(), Some(SEARCH_BYTES))),
-            earlier: EarlierRuns::until(now_ns()),
+            search,
+            store_check,
             context: receiver.context.clone(),
         }
     }
@@ -224,6 +188,7 @@ impl Page {
             "/events" => self.events(),
             "/metrics" => {
                 let metrics = self.counters.prometheus(self.allowance.used());
+                let metrics = metrics + &gauge::open_incidents(&lock(&self.latest).incidents);
                 text(StatusCode::OK, "text/plain; version=0.0.4", metrics)
             }
 
@@ -240,11 +205,27 @@ impl Page {
 
     /// Everything else on the page.
     fn content(&self) -> Arc<str> {
-        self.earlier.check(&self.search, &self.violations, self.counters.spans.load(Ordering::Relaxed) > 0);
+        let checks = self.checks();
         let snapshot = lock(&self.latest).clone();
-        let results = lock(&self.violations.latest).clone();
         let endpoint = self.endpoint.get().map_or("", String::as_str);
-        lock(&self.drawn).content(snapshot, results, endpoint, self.context.privacy())
+        lock(&self.drawn).content(snapshot, checks, endpoint, self.context.privacy())
+    }
+
+    fn checks(&self) -> Checks {
+        let Counters { spans, operations, checked_operations, unchecked_operations, .. } = &*self.counters;
+        let store = self.store_check.advance(spans.load(Ordering::Relaxed) > 0);
+
+        let [operations, checked, unchecked] =
+            [operations, checked_operations, unchecked_operations].map(|counter| counter.load(Ordering::Relaxed));
+        Checks {
+            is_configured: self.has_checks,
+            has_store: self.readiness.is_some(),
+            store,
+            verdicts: lock(&self.verdicts).shown(),
+            checked,
+            waiting: operations.saturating_sub(checked + unchecked),
+            unchecked,
+        }
     }
 
     /// Pushes the content of the page whenever it changes.

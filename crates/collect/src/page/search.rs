@@ -1,14 +1,16 @@
 //! The pages that search a whole input. The collector and `causet view` serve the same ones, after their checks of access.
 
 use super::response::{html, text};
+use super::verdicts::by_key;
 use crate::receive::protocol::Body;
 use causet_checkers::budget::Stop;
 use causet_checkers::verdict::CauseKind;
 use causet_pipeline::explorer::{Explorer, MIN_ID_DIGITS, Scope};
-use causet_pipeline::{CheckOptions, Context, Data, Inputs, Moment, TraceOrder, TraceSort};
-use causet_render::search::{self, MAX_TRACES, SearchForm};
-use causet_report::outcome::{Answer, CheckResult, RemarkKind, Report, ShownTrace};
+use causet_pipeline::{CheckOptions, Context, Data, Filter, Inputs, Moment, TraceOrder, TraceSort, check_each};
+use causet_render::search::{self, MAX_TRACES, Operations, SearchForm};
+use causet_report::outcome::{Answer, RemarkKind, Report, ShownTrace};
 use hyper::body::Incoming;
+use hyper::header::{HeaderValue, LOCATION};
 use hyper::{Method, Request, Response, StatusCode};
 use std::sync::Arc;
 use std::time::Duration;
@@ -53,6 +55,7 @@ struct Parameters {
     form: SearchForm,
     limit: Option<usize>,
     trace_ids: Vec<String>,
+    span_id: Option<String>,
 }
 
 impl Parameters {
@@ -66,17 +69,13 @@ impl Parameters {
                 "id" | "trace" => parameters.trace_ids.push(value),
                 "by" => parameters.form.by = Some(value),
                 "sort" => parameters.form.sort = Some(value),
-                // The script of the page keeps the orders of its own tables here.
-                "order" => {}
+                "span" => parameters.span_id = Some(value),
                 "limit" => {
                     let limit = value.parse().ok().filter(|limit| (1..=MAX_TRACES).contains(limit));
                     parameters.limit = Some(limit.ok_or_else(|| format!("limit: expected 1 to {MAX_TRACES}"))?);
                 }
-                _ => {
-                    return Err(format!(
-                        "unknown parameter `{name}`; a search takes where, since, until, by, sort and limit"
-                    ));
-                }
+                // The script of the page has parameters of its own, and other programs append theirs to links.
+                _ => {}
             }
         }
         Ok(parameters)
@@ -133,27 +132,37 @@ impl SearchPages {
         Explorer::new(self.inputs.clone(), &self.context, self.max_bytes)
     }
 
-    /// The reports of all checks on the spans that began before a time.
-    fn checked(&self, explorer: &Explorer, until: Option<Moment>) -> Vec<Report> {
+    /// The options of all checks, for the spans that began in a period.
+    fn checks_within(&self, since: Option<Moment>, until: Option<Moment>) -> Vec<CheckOptions> {
         let default = self.checks.is_empty().then(CheckOptions::default);
-        let check = |options: &CheckOptions| {
+        let completed = |options: &CheckOptions| {
             let follows_workload = self.checks.is_empty() || options.properties.is_empty();
             let timeout = options.timeout.or(Some(MAX_CHECK_TIME));
-            let mut options = CheckOptions { follows_workload, until, timeout, ..options.clone() };
+            let mut options = CheckOptions { follows_workload, since, until, timeout, ..options.clone() };
             if options.properties.is_empty() {
                 options.properties = CheckOptions::default().properties;
             }
-            explorer.check(&options)
+            options
         };
-        self.checks.iter().chain(&default).map(check).collect()
+        self.checks.iter().chain(&default).map(completed).collect()
     }
 
-    /// The results of the configured checks.
-    pub(super) fn check_store(&self, until: Option<Moment>) -> Vec<CheckResult> {
-        if self.checks.is_empty() || self.inputs.paths.is_empty() {
-            return Vec::new();
+    pub(super) fn can_check_store(&self) -> bool {
+        !self.checks.is_empty() && !self.inputs.paths.is_empty()
+    }
+
+    /// The results of the configured checks by key, and their errors.
+    pub(super) fn check_store(&self, until: Option<Moment>) -> Report {
+        let explorer = self.explorer();
+        let mut all = Report::new("check");
+        for options in self.checks_within(None, until) {
+            // A key is known by its recorded name, so private values go last.
+            let mut report = check_each(&explorer.inputs, &options, &explorer.context, |_| {});
+            all.results.extend(report.results.iter().flat_map(by_key));
+            all.errors.append(&mut report.errors);
         }
-        self.checked(&self.explorer(), until).into_iter().flat_map(|report| report.results).collect()
+        explorer.context.privacy().conceal(&mut all);
+        all
     }
 
     pub(crate) async fn respond(
@@ -201,8 +210,6 @@ fn is_embedded_elsewhere(request: &Request<Incoming>) -> bool {
 fn answer(explorer: &Explorer, pages: &SearchPages, route: &Route, query: &str) -> Response<Body> {
     let parameters = match Parameters::parse(query) {
         Ok(parameters) => parameters,
-        // Links to a trace are passed around, and other programs append their own parameters.
-        Err(_) if matches!(route, Route::Trace(Some(_))) => Parameters::default(),
         Err(message) => return bad_request(&SearchForm::default(), &message),
     };
 
@@ -221,6 +228,7 @@ fn answer(explorer: &Explorer, pages: &SearchPages, route: &Route, query: &str) 
         Route::Overview | Route::Analysis => analysis(explorer, pages, &parameters),
         Route::Attributes => terms(explorer, &parameters.form),
         Route::Comparison => comparison(explorer, &parameters.trace_ids),
+        Route::Trace(None) if let Some(span) = &parameters.span_id => return trace_of_span(explorer, span),
         Route::Trace(id) => return trace(explorer, id.as_ref().or(parameters.trace_ids.first()).map_or("", |id| id)),
     };
     page.map_or_else(|message| bad_request(&parameters.form, &message), |page| html(&page))
@@ -260,7 +268,7 @@ fn terms(explorer: &Explorer, form: &SearchForm) -> Result<String, String> {
 /// The page of a trace, if a search is just its id. An index finds that without reading the other traces.
 fn typed_trace(explorer: &Explorer, search: &str) -> Option<String> {
     let id = Some(search.trim()).filter(|id| id.len() >= MIN_ID_DIGITS)?;
-    Some(search::report(&SearchForm::default(), &explorer.trace(id).ok()??))
+    Some(search::report(&SearchForm::default(), &explorer.trace(id).ok()??, Operations::Unchecked))
 }
 
 fn analysis(explorer: &Explorer, pages: &SearchPages, parameters: &Parameters) -> Result<String, String> {
@@ -274,36 +282,57 @@ fn analysis(explorer: &Explorer, pages: &SearchPages, parameters: &Parameters) -
         report = explorer.check(&CheckOptions { follows_workload: true, ..CheckOptions::default() });
     }
 
-    // A selection has only a part of each history.
     let has_operations = report.analysis.summary.is_some_and(|summary| summary.operations > 0);
-    if scope.filter.is_empty()
-        && !explorer.inputs.paths.is_empty()
-        && has_spans
-        && (has_operations || !pages.checks.is_empty())
-    {
-        for mut checked in pages.checked(explorer, None) {
-            let undecided = checked.results.iter().filter(|result| result.answer == Answer::Unknown);
-            let undecided =
-                undecided.map(|result| format!("{} is undecided; `causet check` says why", result.property));
-            report.remark(
-                "operations",
-                RemarkKind::Warning,
-                undecided.chain(checked.errors.iter().map(ToString::to_string)),
-            );
+    let can_check = !explorer.inputs.paths.is_empty() && has_spans && (has_operations || !pages.checks.is_empty());
+    let operations =
+        if can_check { add_verdicts(explorer, pages, &scope.filter, &mut report) } else { Operations::Unchecked };
+    Ok(search::report(&parameters.form, &report, operations))
+}
 
-            checked.results.retain(|result| result.answer == Answer::Violated);
-            if !checked.results.is_empty() {
-                report.results.append(&mut checked.results);
-                report.exhibits.histories.append(&mut checked.exhibits.histories);
-            }
+/// Adds the violations in the period of a filter. Its conditions don't apply: a selection has only a part of each history.
+fn add_verdicts(explorer: &Explorer, pages: &SearchPages, filter: &Filter, report: &mut Report) -> Operations {
+    let mut warnings = Vec::new();
+    for options in pages.checks_within(filter.since, filter.until) {
+        let mut checked = explorer.check(&options);
+        let undecided = checked.results.iter().filter(|result| result.answer == Answer::Unknown);
+        warnings.extend(undecided.map(|result| format!("{} is undecided; `causet check` says why", result.property)));
+        warnings.extend(checked.errors.iter().map(ToString::to_string));
+
+        checked.results.retain(|result| result.answer == Answer::Violated);
+        if !checked.results.is_empty() {
+            report.results.append(&mut checked.results);
+            report.exhibits.histories.append(&mut checked.exhibits.histories);
         }
     }
-    Ok(search::report(&parameters.form, &report))
+
+    let operations = if warnings.is_empty() { Operations::Valid } else { Operations::Undecided };
+    if !filter.conditions.is_empty() && !report.results.is_empty() {
+        warnings.push("the verdict is about all operations of the period, also those that the search omits".to_owned());
+    }
+    report.remark("operations", RemarkKind::Warning, warnings);
+    operations
+}
+
+/// Leads to the trace of a span. The live check keeps only the ids of spans.
+fn trace_of_span(explorer: &Explorer, span: &str) -> Response<Body> {
+    let find = || {
+        let span = format!("{:016x}", u64::from_str_radix(span, 16).ok()?);
+        let found = explorer.search(&Scope::parse(&format!("text(\"{span}\")"), "", "").ok()?, None, 1).ok()?;
+        let trace = found.traces?.pop()?.trace_id;
+        HeaderValue::from_str(&format!("/trace/{trace}#trace={trace}&span={span}")).ok()
+    };
+    let Some(address) = find() else {
+        return text(StatusCode::NOT_FOUND, "text/plain", "no trace has this span\n".to_owned());
+    };
+
+    let mut response = text(StatusCode::SEE_OTHER, "text/plain", String::new());
+    response.headers_mut().insert(LOCATION, address);
+    response
 }
 
 fn trace(explorer: &Explorer, id: &str) -> Response<Body> {
     let reason = match explorer.trace(id) {
-        Ok(Some(report)) => return html(&search::report(&SearchForm::default(), &report)),
+        Ok(Some(report)) => return html(&search::report(&SearchForm::default(), &report, Operations::Unchecked)),
         Ok(None) if explorer.inputs.paths.is_empty() => "not found, or no longer in memory".to_owned(),
         Ok(None) => "no such trace in the store".to_owned(),
         Err(message) => message,

@@ -131,7 +131,7 @@ pub(super) fn is_taken(folder: &Path, name: StoreName) -> bool {
 
 /// Whether a file under a temporary name begins as those of the collector do, as far as it was written.
 fn is_leftover(path: &Path) -> bool {
-    durable::is_leftover(path, &[b"PAR1", b"\x89cau", b"{\"de"])
+    durable::is_leftover(path, &[b"PAR1", b"\x89cau", b"{\"de", b"{\"in"])
 }
 
 /// A file under a temporary name. It is removed unless it is published, so that a failed write takes no space.

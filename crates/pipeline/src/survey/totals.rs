@@ -7,7 +7,7 @@ use causet_report::outcome::{
     Analysis, CausalSummary, Dependency, OperationStats, ProblemCount, SlowTrace, Summary, Tables,
 };
 use causet_report::statistics::{Histogram, weighted_quantile};
-use causet_traces::calls::{Call, Family, Operation, Sampling, ServiceGraph};
+use causet_traces::calls::{Call, Family, Operation, Sampling, ServiceGraph, UnservedCalls};
 use causet_traces::causal::CausalOutline;
 use causet_traces::extract;
 use causet_traces::store::{SpanStore, StoredSpan};
@@ -23,6 +23,7 @@ pub(super) struct Totals {
     summary: Summary,
     operations: Table,
     dependencies: Table,
+    unserved: UnservedCalls,
     slowest: Vec<SlowTrace>,
     causal: CausalSummary,
 }
@@ -85,6 +86,7 @@ impl Totals {
         let Tables { operations, slowest, causal, .. } = tables;
         let mut totals = Self { summary, slowest, causal, ..Self::default() };
         totals.add_durations(store, graph.family(), filter);
+        totals.unserved = UnservedCalls::of(store, graph.family(), shown);
         for stats in operations {
             let calls = row(&mut totals.operations, &stats.service, &stats.operation);
             let OperationStats { count, errors, self_total_ns: self_ns, max_ns, .. } = stats;
@@ -124,6 +126,7 @@ impl Totals {
                 rows.into_iter().for_each(|(second, calls)| row(ours, &first, &second).merge(calls));
             }
         }
+        self.unserved.merge(other.unserved);
         self.slowest.extend(other.slowest);
         self.slowest.order_by_key(|trace| (Reverse(trace.duration_ns), trace.root.place.clone()));
         self.slowest.truncate(SLOWEST);
@@ -165,7 +168,7 @@ impl Totals {
         tables.operations.order_by_number(|row| Reverse(row.self_total_ns));
         tables.self_total_ns = tables.operations.iter().fold(0, |sum: u64, row| sum.saturating_add(row.self_total_ns));
         tables.dependencies = rows(&self.dependencies).map(dependency).collect();
-        tables.dependencies.order_by_number(|row| Reverse(row.calls));
+        self.unserved.add_to(&mut tables.dependencies);
         // A prefix that is unique in one partition may not be in all.
         tables.slowest =
             self.slowest.into_iter().map(|trace| SlowTrace { prefix: trace.trace_id.clone(), ..trace }).collect();

@@ -1,6 +1,7 @@
 // The one search box, and the links that fill it. Typing looks up what the page has; Enter asks the server, if there is one.
 
 import { UNITS, all, html, one } from "./dom.js";
+import { keepInAddress, noteView, setQuery, stateOf } from "./address.js";
 
 const servedForm = one("#search");
 export const isServed = servedForm !== null;
@@ -15,22 +16,41 @@ export const REGION_TERM = /(?<!\S|\b(?:and|or|not) )trace\.(start|duration)(>=|
 /** Whether the server has made this page for what the box says. */
 export const isAnswered = () => isServed && searchField.value === searchField.defaultValue;
 
-/** The address of a search with the same period and orders. @param {string} text */
-function addressOf(text) {
+/** The query of a search with the same period and orders. @param {string} text */
+function queryOf(text) {
   const kept = [...new URLSearchParams(location.search)].filter(([name, value]) => value && ["since", "until", "order"].includes(name));
-  const query = `${new URLSearchParams(text ? [["where", text], ...kept] : kept)}`;
+  return new URLSearchParams(text ? [["where", text], ...kept] : kept);
+}
+
+/** @param {string} text */
+function addressOf(text) {
+  const query = `${queryOf(text)}`;
   return `${isServed ? "/analysis" : location.pathname}${query && "?"}${query}`;
+}
+
+/** Whether the server is making the next page. What was typed for that one is no part of this one. */
+const isLeaving = () => document.body.ariaBusy === "true";
+
+function leave() {
+  document.body.ariaBusy = "true";
+  noteView();
 }
 
 /** @param {string} text */
 export function searchFor(text) {
   if (isServed) {
-    document.body.ariaBusy = "true";
+    leave();
     location.assign(addressOf(text));
   } else {
-    window.history.pushState(null, "", addressOf(text));
-    dispatchEvent(new Event("popstate"));
+    setQuery(queryOf(text), true);
+    searchField.value = text;
+    searchField.dispatchEvent(new Event("input"));
   }
+}
+
+/** Puts the search of the query into the box of a file. */
+export function restoreSearch() {
+  if (!isServed) searchField.value = new URLSearchParams(location.search).get("where") ?? "";
 }
 
 /** A search that requires both. @param {string} search @param {string} terms */
@@ -82,23 +102,32 @@ export function linkTerms(root) {
   }
 }
 
-/** Calls `apply` whenever the box changes, and keeps the box of a file in its address. @param {() => void} apply */
+/** Calls `apply` whenever the box changes. The query has its text, unless the server has answered another one. @param {() => void} apply */
 export function watchSearch(apply) {
-  const asked = () => (isServed ? searchField.defaultValue : (new URLSearchParams(location.search).get("where") ?? ""));
-  const restore = () => {
-    document.body.ariaBusy = null;
-    if (searchField.value === asked()) return;
-    searchField.value = asked();
-    apply();
-  };
-  Object.assign(searchField, { value: asked(), placeholder: "Search: a word, a \"phrase\", failed, >200ms, key=value, a trace id", autocomplete: "off", spellcheck: false });
-  addEventListener(isServed ? "pageshow" : "popstate", restore);
-  searchForm.onsubmit = () => (document.body.ariaBusy = "true");
-
+  Object.assign(searchField, { placeholder: "Search: a word, a \"phrase\", failed, >200ms, key=value, a trace id", autocomplete: "off", spellcheck: false });
+  restoreSearch();
   searchField.oninput = () => {
     apply();
-    if (!isServed) window.history.replaceState(null, "", addressOf(searchField.value) + location.hash);
+    if (!isServed) setQuery(queryOf(searchField.value), false);
   };
+
+  if (servedForm instanceof HTMLFormElement) {
+    const restore = (/** @type {URLSearchParams} */ asked) => {
+      searchField.value = asked.get("typed") ?? searchField.defaultValue;
+      apply();
+    };
+    keepInAddress({ names: ["typed"], state: () => stateOf({ typed: !isAnswered() && !isLeaving() && searchField.value }), restore });
+    servedForm.onsubmit = leave;
+
+    // After Back, a browser may still have what was typed for the next page, also in the folded period.
+    addEventListener("pageshow", ({ persisted }) => {
+      if (!persisted) return;
+      document.body.ariaBusy = null;
+      servedForm.reset();
+      restore(new URLSearchParams(location.hash.slice(1)));
+    });
+  }
+
   addEventListener("keydown", (event) => {
     if (event.key !== "/" || event.ctrlKey || event.metaKey || event.target instanceof HTMLInputElement) return;
     event.preventDefault();

@@ -135,27 +135,14 @@ export function onWidth(element, draw) {
 
 /** Handles keys without modifiers. @param {Record<string, () => void>} actions */
 export const onKeys = (actions) => (/** @type {KeyboardEvent} */ event) => {
-  if (event.ctrlKey || event.metaKey || event.altKey || !Object.hasOwn(actions, event.key)) return;
+  if (event.defaultPrevented || event.ctrlKey || event.metaKey || event.altKey || !Object.hasOwn(actions, event.key)) return;
   event.preventDefault();
-  event.stopPropagation();
   actions[event.key]();
 };
 
 /** An arrowhead at a point. @param {number} x @param {number} y @param {number} dx @param {number} dy @param {number} size */
 export const arrowhead = (x, y, dx, dy, size) =>
   svg("path", { class: "head", d: `M0 0l${-size} ${size * 0.42}v${-size * 0.84}z`, transform: `translate(${x} ${y}) rotate(${(Math.atan2(dy, dx) * 180) / Math.PI})` });
-
-/** Notes the selection in the address, so that it can be copied. @param {string} hash */
-export const remember = (hash) => window.history.replaceState(null, "", `#${hash}`);
-
-/** The order of a table or a list, which the address has as `order=NAME:ORDER`. @param {string} name */
-export const orderOf = (name) => new URLSearchParams(location.search).getAll("order").find((each) => each.startsWith(`${name}:`))?.slice(name.length + 1);
-
-/** Notes an order in the address, as a step that Back undoes. @param {string} name @param {string} order */
-export function rememberOrder(name, order) {
-  const others = [...new URLSearchParams(location.search)].filter(([key, value]) => key !== "order" || !value.startsWith(`${name}:`));
-  window.history.pushState(null, "", `?${new URLSearchParams([...others, ["order", `${name}:${order}`]])}${location.hash}`);
-}
 
 /** The visible part of an axis. */
 export class Viewport {
@@ -185,6 +172,17 @@ export class Viewport {
     this.from = clamp((from + to - width) / 2, this.least, this.most - width);
     this.to = this.from + width;
     this.changed();
+  }
+
+  /** The visible part as the address has it. */
+  range() {
+    return `${+this.from.toFixed(2)}_${+this.to.toFixed(2)}`;
+  }
+
+  /** Ignores a text that is no range. @param {string | null} range */
+  showRange(range) {
+    const [from, to] = (range ?? "").split("_").map(parseFloat);
+    if (Number.isFinite(from) && Number.isFinite(to)) this.show(from, to);
   }
 
   /** @param {number} factor @param {number} around From 0 to 1. */

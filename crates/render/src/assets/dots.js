@@ -1,6 +1,7 @@
 // The dots of the plot of durations: the pointer names the nearest one, and a click opens its trace.
 
 import { clamp, counted, fill, html, one } from "./dom.js";
+import { goTo } from "./address.js";
 import { isServed } from "./box.js";
 import { axesOf } from "./region.js";
 
@@ -57,8 +58,7 @@ export function watchDots({ dots, traces }) {
     const dot = nearestDot(plot, dots, event);
     if (!dot) return;
     const [trace, note] = [embeddedTrace(plot, dot, traces), one("#durations .note")];
-    if (trace && location.hash === `#trace=${trace.id}`) dispatchEvent(new Event("hashchange"));
-    else if (trace) location.hash = `trace=${trace.id}`;
+    if (trace) goTo(`trace=${trace.id}`);
     else if (isServed) location.assign(`/trace/${dot.id}`);
     else if (note) fill(note, ["This trace is not in the page. ", html("code", {}, `causet analyze --trace-id ${dot.id}`), " shows it."]);
   };

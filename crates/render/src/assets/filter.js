@@ -1,9 +1,8 @@
 // The filter of the whole page, and the sorting and shortening of lists. They outlast new content of the live page.
 
-import { UNITS, all, button, one, orderOf, rememberOrder } from "./dom.js";
-
-/** Sections that the filter has unfolded. @type {Set<HTMLDetailsElement>} */
-const unfolded = new Set();
+import { UNITS, all, button, one } from "./dom.js";
+import { orderOf, setOrder } from "./address.js";
+import { unfoldedByFilter } from "./folds.js";
 
 /** Hides the cards and rows that lack one of the words or names of a search, and returns how many stay. @param {string} query */
 export function applyFilter(query) {
@@ -11,8 +10,8 @@ export function applyFilter(query) {
   const plain = query.toLowerCase().replace(/(?<!\S)(service|operation)=|"/g, "");
   const words = /[=<>~(*]|\b(and|or|not|failed|error|since|until|\d\d:\d\d)\b/.test(plain) ? [] : plain.split(/\s+/).filter(Boolean);
   document.body.classList.toggle("filtered", words.length > 0);
-  for (const section of unfolded) section.open = false;
-  unfolded.clear();
+  for (const section of unfoldedByFilter) section.open = false;
+  unfoldedByFilter.clear();
   let [shown, total] = [0, 0];
   for (const section of all("main > section, main > details")) {
     const items = all(".card, .rows tbody tr", section).filter((item) => !item.closest(".plain[hidden]"));
@@ -24,7 +23,7 @@ export function applyFilter(query) {
     section.classList.toggle("unmatched", left === 0 && items.length > 0 && !one(".board", section));
     if (words.length > 0 && left > 0 && section instanceof HTMLDetailsElement && !section.open) {
       section.open = true;
-      unfolded.add(section);
+      unfoldedByFilter.add(section);
     }
     [shown, total] = [shown + left, total + items.length];
   }
@@ -73,7 +72,7 @@ function sorterOf(table, name) {
   for (const head of heads.filter((each) => each.textContent && !one("a", each))) {
     head.replaceChildren(button(head.textContent, () => {
       const descends = head.ariaSort ? head.ariaSort === "ascending" : head.classList.contains("num");
-      rememberOrder(name, `${head.textContent}:${descends ? "desc" : "asc"}`);
+      setOrder(name, `${head.textContent}:${descends ? "desc" : "asc"}`);
       sort();
     }));
   }
@@ -92,21 +91,31 @@ export function sortTables() {
   }
 }
 
-/** The sections whose lists are shown in full. */
-const extended = new Set();
+/** The sections whose lists are shown in full. @type {Set<string>} */
+let extended = new Set();
 
 /** Shows only the first items of long lists; the style sheet has their number. */
 export function shortenLists() {
   for (const list of all(".cards, #changes .scroll, #checks .scroll")) {
-    const [length, id] = [all(".card, tbody tr:not(.race tr, .provoked tr)", list).length, list.closest("[id]")?.id];
-    if (length <= 15 || extended.has(id)) continue;
-    const more = button(`Show all ${length}`, () => {
+    const [length, id] = [all(".card, tbody tr:not(.race tr, .provoked tr)", list).length, list.closest("[id]")?.id ?? ""];
+    if (list.classList.contains("brief")) list.nextElementSibling?.remove();
+    list.classList.toggle("brief", length > 15 && !extended.has(id));
+    if (!list.classList.contains("brief")) continue;
+
+    list.after(button(`Show all ${length}`, () => {
       extended.add(id);
-      list.classList.remove("brief");
+      shortenLists();
       all(".card > summary, tbody tr a[href]", list)[12]?.focus();
-      more.remove();
-    });
-    list.classList.add("brief");
-    list.after(more);
+    }));
   }
 }
+
+/** @type {import("./address.js").Part} */
+export const LONG_LISTS = {
+  names: ["all"],
+  state: () => [...extended].map((id) => ["all", id]),
+  restore(asked) {
+    extended = new Set(asked.getAll("all"));
+    shortenLists();
+  },
+};

@@ -1,6 +1,7 @@
 // The history view: its controls, the selection, and the steps around it with their states.
 
-import { Viewport, button, clamp, count, counted, duration, facts, fill, html, literally, menu, moment, onKeys, onWidth, remember, scale, toggle } from "./dom.js";
+import { Viewport, button, clamp, count, counted, duration, facts, fill, html, literally, menu, moment, onKeys, onWidth, scale, toggle } from "./dom.js";
+import { stateOf } from "./address.js";
 import { FAILED, LEGIBLE_ZOOM, PENDING, RETURNED, Run, Scene } from "./lanes.js";
 import { measures, paint, paintOverview } from "./paint.js";
 
@@ -32,12 +33,15 @@ export class HistoryView {
   legend = html("p", { class: "legend" });
   found = html("output");
   keyMenu = html("select");
+  realTime = toggle("Real time", (timed) => this.arrange(this.scene.key, timed, this.scene.focus));
   showAll = button("Show all processes", () => this.arrange(this.scene.key, this.scene.timed));
   /** @type {Operation | undefined} */
   selected;
   /** @type {import("./data.js").Mark | undefined} */
   mark;
   number = 0;
+  /** The state in which the page opens. */
+  usualState = "";
   isDue = false;
   /** Only grows while the user pans or steps, so that the buttons below the timeline stay under the pointer. */
   calloutRows = 0;
@@ -134,7 +138,7 @@ export class HistoryView {
     jump.className = "alarm";
     fill(this.tools, [
       histories.length > 1 && choice, columns.marks.length > 0 && jump, this.showAll, columns.keys.length > 1 && this.keyMenu, search, this.found,
-      html("span", { class: "gap" }), run.times.length > 0 && toggle("Real time", (timed) => this.arrange(this.scene.key, timed, this.scene.focus)), this.view.buttons(),
+      html("span", { class: "gap" }), run.times.length > 0 && this.realTime, this.view.buttons(),
     ]);
     const signs = LEGEND.map(([name, text, occurs]) => occurs(columns) && html("span", { class: name }, text));
     fill(this.legend, [...signs, run.isUnordered && "Only the order within each process is known."]);
@@ -142,12 +146,15 @@ export class HistoryView {
     const part = `Showing ${count(shown)} of ${counted(columns.total, "operation")}: ${columns.marks.length > 0 ? "those around the counterexamples" : "the first ones"}.`;
     const others = allHistories > histories.length ? ` The page has ${histories.length} of ${count(allHistories)} histories.` : "";
     this.note.textContent = `${shown < columns.total ? part : `All ${counted(shown, "operation")} of ${columns.name}.`}${others} ${HISTORY_KEYS}`;
-    if (run !== this.scene.run) this.scene = new Scene(run, -1, false);
-    this.showAll.hidden = !this.scene.focus;
+    const { scene } = this;
+    if (run !== scene.run || scene.key >= 0 || scene.timed || scene.focus) this.scene = new Scene(run, -1, false);
+    this.showAll.hidden = true;
+    this.realTime.ariaPressed = "false";
     this.rewind();
     this.refresh();
     if (columns.marks.length > 0) this.jump(columns.marks[0]);
     else this.inspect();
+    if (number === 0) this.usualState = `${this.wholeState()}`;
   }
 
   /** Changes the key, the axis or the processes, and keeps the same operations in view. @param {number} key @param {boolean} timed @param {Set<number>} [focus] */
@@ -156,6 +163,7 @@ export class HistoryView {
     const visible = key === old.key && (!focus || focus === old.focus) ? old.operations.filter(({ from, to }) => from >= view.from && to <= view.to) : [];
     this.scene = new Scene(old.run, key, timed, focus);
     this.showAll.hidden = !focus;
+    this.realTime.ariaPressed = `${timed}`;
     this.keyMenu.selectedIndex = key + 1;
     if (key >= 0 && this.selected?.key !== key) this.selected = undefined;
     this.rewind();
@@ -221,11 +229,46 @@ export class HistoryView {
     return scene.lanes.length > CROWD || (processes.size > CROWD && range > this.legibleRange());
   }
 
-  /** Follows a link; false if the page lacks what it names. @param {number} number @param {string | null} card @param {number} index */
-  go(number, card, index) {
-    if (!this.data.histories[number]) return false;
-    if (number !== this.number) this.open(number);
+  wholeState() {
+    const { number, selected, mark, view, scene: { run, key, timed, focus } } = this;
+    return stateOf({
+      history: number,
+      op: selected?.index,
+      marked: mark && run.columns.marks.indexOf(mark),
+      key: key >= 0 && key,
+      axis: timed && "time",
+      processes: focus && [...focus].join("."),
+      range: view.range(),
+    });
+  }
 
+  state() {
+    const state = this.wholeState();
+    return `${state}` === this.usualState ? [] : state;
+  }
+
+  /** False if the page lacks what the address names. @param {URLSearchParams} asked */
+  restore(asked) {
+    const [number, index, key] = [asked.get("history") ?? 0, asked.get("op") ?? -1, asked.get("key") ?? -1].map(Number);
+    const columns = this.data.histories[number];
+    this.open(columns ? number : 0);
+    if (!columns) return false;
+    if (!asked.has("range")) return this.go(asked.get("mark"), index);
+
+    const { run } = this.scene;
+    const focus = asked.has("processes") ? new Set(asked.get("processes")?.split(".").map(Number)) : undefined;
+    const isShown = (/** @type {Operation} */ operation) => (key < 0 || operation.key === key) && (!focus || focus.has(columns.process[operation.at]));
+    if (!run.operations.some(isShown)) return false;
+
+    this.mark = columns.marks[Number(asked.get("marked") ?? NaN)];
+    this.arrange(key, asked.has("axis") && run.times.length > 0, focus);
+    this.view.showRange(asked.get("range"));
+    this.select(run.byIndex.get(index));
+    return index < 0 || this.selected !== undefined;
+  }
+
+  /** Follows a link to a card or an operation; false if the history lacks it. @param {string | null} card @param {number} index */
+  go(card, index) {
     const { columns: { marks }, byIndex } = this.scene.run;
     const mark = [this.mark, ...marks].find((each) => (card === null ? each?.operations.includes(index) : each?.card === card));
     const operation = byIndex.get(index);
@@ -237,16 +280,21 @@ export class HistoryView {
     return isFound;
   }
 
-  /** @param {string} query @param {boolean} backwards */
-  find(query, backwards) {
+  /** The operations that have all words of a search. @param {string} query */
+  matching(query) {
     const { operations, columns: { label, keys, process, processes, status } } = this.scene.run;
     // A number is matched as a whole, so that `client-1` is not `client-10`.
     const pattern = (/** @type {string} */ word) => new RegExp(`${/^\d/.test(word) ? "(?<!\\d)" : ""}${literally(word)}${/\d$/.test(word) ? "(?!\\d)" : ""}`);
     const words = query.toLowerCase().split(/\s+/).filter(Boolean).map(pattern);
-    const matches = operations.filter(({ at, key }) => {
+    return operations.filter(({ at, key }) => {
       const text = `${label[at]} ${keys[key].name} ${processes[process[at]]} ${status[at] === PENDING ? "pending" : ""}`.toLowerCase();
       return words.every((word) => word.test(text));
     });
+  }
+
+  /** Selects the next of them. @param {string} query @param {boolean} backwards */
+  find(query, backwards) {
+    const matches = this.matching(query);
     const here = this.selected?.at ?? -1;
     const match = backwards ? (matches.findLast(({ at }) => at < here) ?? matches.at(-1)) : (matches.find(({ at }) => at > here) ?? matches[0]);
     this.found.value = match ? `${count(matches.indexOf(match) + 1)} of ${count(matches.length)}` : "no match";
@@ -282,7 +330,6 @@ export class HistoryView {
   /** @param {Operation | undefined} operation */
   select(operation) {
     this.selected = operation;
-    if (operation) remember(`history=${this.number}&op=${operation.index}`);
     this.repaint();
     this.inspect();
   }

@@ -3,6 +3,7 @@
 import { all, button, one } from "./dom.js";
 import { unpack } from "./data.js";
 
+const RETRY_MS = 3000;
 const FOCUSABLE = "a[href], button, summary, [tabindex]";
 
 /** @param {string} markup The collector has escaped all text in it. */
@@ -60,6 +61,7 @@ export function follow(address, main, enhance) {
   });
   Object.assign(pause, { id: "live", ariaLive: "polite" });
 
+  /** @returns {EventSource} */
   const connect = () => {
     const events = new EventSource(address);
     events.addEventListener("content", (event) => {
@@ -72,6 +74,8 @@ export function follow(address, main, enhance) {
     });
     events.onopen = events.onerror = () => {
       isConnected = events.readyState === EventSource.OPEN;
+      // A browser tries again by itself only if the server did not answer. That may have had too many viewers.
+      if (events.readyState === EventSource.CLOSED) setTimeout(() => connection === events && (connection = connect()), RETRY_MS);
       update();
     };
     return events;

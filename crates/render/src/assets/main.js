@@ -1,20 +1,22 @@
-// Adds the views to the markup, and follows links into them.
+// Adds the views to the markup, and connects them with the address.
 //
-// `#ID` is a card, a step or a section; `#trace=ID&span=ID` a span; `#history=N&op=INDEX` an operation, and
+// Links lead into them: `#ID` is a card, a step or a section; `#trace=ID&span=ID` a span; `#history=N&op=INDEX` an operation, and
 // `#history=N&mark=ID` the counterexample of a card.
 
-import { all, button, counted, html, onKeys, one } from "./dom.js";
+import { all, button, counted, fill, html, one } from "./dom.js";
+import { acceptView, followAddress, keepInAddress, stateOf } from "./address.js";
+import { FOLDS, knownFolds } from "./folds.js";
 import { unpack } from "./data.js";
 import { spanTest } from "./lookup.js";
-import { DECLINED, isAnswered, isServed, linkTerms, searchField, searchFor, searchForm, searchWith, watchSearch } from "./box.js";
+import { DECLINED, isAnswered, isServed, linkTerms, restoreSearch, searchField, searchFor, searchForm, searchWith, watchSearch } from "./box.js";
 import { captionPlot, showRegion, watchPlot } from "./region.js";
 import { watchDots } from "./dots.js";
 import { HistoryView } from "./history.js";
 import { drawCycles } from "./cycle.js";
-import { drawExplanations, offerFaultDiagrams } from "./spacetime.js";
+import { DIAGRAMS, drawExplanations, offerFaultDiagrams } from "./spacetime.js";
 import { serviceGraph } from "./services.js";
 import { TraceView } from "./traces.js";
-import { applyFilter, shortenLists, sortTables } from "./filter.js";
+import { LONG_LISTS, applyFilter, shortenLists, sortTables } from "./filter.js";
 import { follow } from "./live.js";
 
 const main = /** @type {HTMLElement} */ (one("main"));
@@ -28,29 +30,54 @@ let traceOf = new Map();
 
 const matchCount = html("output");
 const navigation = html("div");
-/** Says that the page lacks what the address names. */
-const brokenLink = html("p", { id: "gone", role: "alert" });
+/** They say that the page lacks what the address names, until the reader chooses something else. */
+const [missingTrace, missingOperation] = [html("span", { class: "of-trace" }), html("span", { class: "of-operation" })];
+const brokenLink = html("p", { id: "gone", role: "alert" }, missingTrace, missingOperation);
 
 function filterPage() {
   const typed = isAnswered() ? "" : searchField.value.trim();
   const { shown, total } = applyFilter(typed);
   matchCount.value = shown < total ? `${shown} of ${total}` : "";
   showRegion();
-  if (!traceView) return captionPlot(false);
+  if (traceView) filterTraces(traceView, typed);
+  else captionPlot(false);
 
+  const operations = matchingOperations();
+  if (operations > 0) matchCount.value = [matchCount.value, `${counted(operations, "operation")}${leadsToOperations() ? "; Enter selects the next" : ""}`].filter(Boolean).join("; ");
+}
+
+const matchingOperations = () => (historyView && searchField.value.trim() ? historyView.matching(searchField.value).length : 0);
+
+/** Whether Enter in the box is for the history. Otherwise it is for the traces, which a server may have more of. */
+const leadsToOperations = () => matchingOperations() > 0 && (!traceView || (!isServed && (traceView.isDeclined || traceView.matching().length === 0)));
+
+/** @param {KeyboardEvent} event */
+function showNextMatch(event) {
+  if (event.key !== "Enter") return;
+  if (leadsToOperations()) {
+    event.preventDefault();
+    historyView?.find(searchField.value, event.shiftKey);
+    one("#history")?.scrollIntoView({ block: "nearest" });
+  } else if (!isServed) {
+    traceView?.nextMatch();
+  }
+}
+
+/** @param {TraceView} view @param {string} typed */
+function filterTraces(view, typed) {
   // What a search has found is known from whoever made the page. Only what is typed after that is looked up here.
-  const { data } = traceView;
+  const { data } = view;
   const text = searchField.value.trim();
-  traceView.isSelected = !typed;
-  if (!typed && data.matches) traceView.test = (span) => span.isMatch;
-  else traceView.test = text ? spanTest(text, data) : null;
-  traceView.isDeclined = !isServed && typed !== "" && !traceView.test;
-  captionPlot(!traceView.isDeclined);
-  matchCount.classList.toggle("declined", traceView.isDeclined);
+  view.isSelected = !typed;
+  if (!typed && data.matches) view.test = (span) => span.isMatch;
+  else view.test = text ? spanTest(text, data) : null;
+  view.isDeclined = !isServed && typed !== "" && !view.test;
+  captionPlot(!view.isDeclined);
+  matchCount.classList.toggle("declined", view.isDeclined);
 
-  if (typed && traceView.test) matchCount.value = `${counted(traceView.matching().length, "trace")} in this page${isServed ? "; Enter searches all" : ""}`;
+  if (typed && view.test) matchCount.value = `${counted(view.matching().length, "trace")} in this page${isServed ? "; Enter searches all" : ""}`;
   else if (typed) matchCount.value = isServed ? "Enter searches all traces" : `${DECLINED} It finds words, "phrases", key=value, failed and >200ms; causet view takes any search.`;
-  traceView.refresh();
+  view.refresh();
 }
 
 /** Leads the links to spans to their traces, if the page has them, and values to their searches. @param {ParentNode} root */
@@ -106,36 +133,77 @@ function enhance(data) {
     }
   }
   linkSpans(main);
+  knownFolds();
   filterPage();
 }
 
 let isTableOpen = false;
 
-/** Goes where the address points. */
-function navigate() {
-  const hash = location.hash.slice(1);
-  const asked = new URLSearchParams(hash);
-  const [trace, number] = [asked.get("trace"), asked.get("history")];
-  brokenLink.textContent = "";
-  if (trace !== null) {
-    if (traceView?.go(trace, asked.get("span"))) traceView.stage.scrollIntoView();
-    else brokenLink.textContent = `Trace ${trace} is not in this page${eventsAddress ? " any more" : ""}.`;
+/** The trace that the address names, while the page has no traces at all. @type {string | null} */
+let absentTrace = null;
+
+/** Says which trace the page lacks. A server may still have it. */
+function noteMissingTrace() {
+  const id = traceView ? !traceView.waterfall && traceView.chosen : absentTrace;
+  const link = isServed && html("a", { href: `/trace/${encodeURIComponent(id || "")}${location.hash}` }, "Look for it in the store");
+  fill(missingTrace, id ? [`Trace ${id} is not in this page${eventsAddress ? " any more" : ""}. `, link] : []);
+}
+
+/** @type {import("./address.js").Part} */
+const TRACES = {
+  names: ["trace", "listed", "span", "row", "folded", "critical", "zoom"],
+  state: () => traceView?.state() ?? stateOf({ trace: absentTrace ?? undefined }),
+  restore(asked) {
+    absentTrace = asked.get("trace");
+    traceView?.restore(asked);
+    noteMissingTrace();
+  },
+  approach() {
+    if (traceView?.waterfall) traceView.stage.scrollIntoView();
     traceView?.waterfall?.selected?.element?.focus({ preventScroll: true });
-  } else if (number !== null) {
-    if (historyView?.go(Number(number), asked.get("mark"), Number(asked.get("op") ?? -1))) one("#history")?.scrollIntoView();
-    else brokenLink.textContent = "The operation that this link names is not in this page.";
+  },
+};
+
+/** @type {import("./address.js").Part} */
+const HISTORY = {
+  names: ["history", "op", "mark", "marked", "key", "axis", "processes", "range"],
+  state: () => historyView?.state() ?? [],
+  restore(asked) {
+    const isFound = historyView?.restore(asked) ?? asked.size === 0;
+    if (!isFound) historyView?.select(undefined);
+    fill(missingOperation, [!isFound && "The operation that this link names is not in this page."]);
+  },
+  approach() {
+    if (!missingOperation.textContent) one("#history")?.scrollIntoView();
     historyView?.canvas.focus({ preventScroll: true });
-  } else {
-    const target = document.getElementById(hash);
-    if (target?.closest("[hidden], .unmatched")) {
-      searchField.value = searchField.defaultValue;
-      searchField.dispatchEvent(new Event("input"));
-    }
-    target?.closest(".brief")?.nextElementSibling?.dispatchEvent(new Event("click"));
-    for (let details = target?.closest("details"); details; details = details.parentElement?.closest("details")) details.open = true;
-    target?.scrollIntoView();
-    target?.focus({ preventScroll: true });
+  },
+};
+
+/** Goes to an element, and undoes whatever hides it. @param {string} id */
+function revealElement(id) {
+  const target = document.getElementById(id);
+  if (target?.closest("[hidden], .unmatched")) {
+    searchField.value = searchField.defaultValue;
+    searchField.dispatchEvent(new Event("input"));
   }
+  target?.closest(".brief")?.nextElementSibling?.dispatchEvent(new Event("click"));
+  for (let details = target?.closest("details"); details; details = details.parentElement?.closest("details")) details.open = true;
+  target?.scrollIntoView();
+  target?.focus({ preventScroll: true });
+}
+
+function applyQuery() {
+  restoreSearch();
+  sortTables();
+  traceView?.restoreOrder();
+  filterPage();
+}
+
+/** @param {import("./data.js").Data | null} data */
+function renew(data) {
+  enhance(data);
+  if (traceView && absentTrace !== null && traceView.chosen === null) TRACES.restore(new URLSearchParams(location.hash.slice(1)));
+  acceptView();
 }
 
 /** A button that changes between light and dark, by rewriting the conditions of the style sheet. */
@@ -153,18 +221,10 @@ function themeButton() {
 
 const topBar = html("div", { id: "bar" }, html("a", { href: "#top", class: "brand" }, "causet"), searchForm, themeButton(), html("div", { class: "below" }, navigation, matchCount), brokenLink);
 watchSearch(filterPage);
-if (!isServed) searchField.onkeydown = onKeys({ Enter: () => traceView?.nextMatch() });
+searchField.addEventListener("keydown", showNextMatch);
 main.before(topBar);
 enhance(await unpack(main));
-if (eventsAddress) searchForm.after(follow(eventsAddress, main, enhance));
-addEventListener("hashchange", navigate);
-addEventListener("popstate", () => {
-  sortTables();
-  traceView?.restoreOrder();
-});
-// A link to where the address already points causes no event.
-addEventListener("click", ({ target }) => {
-  if (target instanceof Element && target.closest("a")?.getAttribute("href") === location.hash) navigate();
-});
-navigate();
+if (eventsAddress) searchForm.after(follow(eventsAddress, main, renew));
+for (const part of [HISTORY, TRACES, LONG_LISTS, FOLDS, DIAGRAMS]) keepInAddress(part);
+followAddress(applyQuery, revealElement);
 document.body.classList.add("ready");

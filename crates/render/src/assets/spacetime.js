@@ -2,11 +2,34 @@
 //
 // The axis has the order of the events, not their distances: steps may be seconds apart while a message takes a millisecond.
 
-import { all, arrowhead, bisect, clamp, counted, duration, fill, html, moment, onKeys, onWidth, one, precisely, remember, scale, shorten, svg, toggle } from "./dom.js";
+import { all, arrowhead, bisect, clamp, counted, duration, fill, html, moment, onKeys, onWidth, one, precisely, scale, shorten, svg, toggle } from "./dom.js";
+import { stateOf } from "./address.js";
 import { EventOrder } from "./causality.js";
 
 /** Below this width, time runs downwards. */
 const WIDE = 640;
+
+/** The latest diagram of each name. @type {Map<string, Diagram>} */
+const diagrams = new Map();
+/** What the address says of them. A folded one is drawn later. */
+let askedOfDiagrams = new URLSearchParams();
+
+/** `event=NAME:INDEX` is the selected event of a diagram, and `labels=NAME` shows all its labels. @type {import("./address.js").Part} */
+export const DIAGRAMS = {
+  names: ["event", "labels"],
+
+  state() {
+    const shown = [...diagrams.values()].filter(({ element }) => element.isConnected);
+    const isDrawn = (/** @type {string} */ value) => shown.some(({ name }) => name === value.split(":")[0]);
+    const folded = [...askedOfDiagrams].filter(([, value]) => !isDrawn(value));
+    return [...shown.flatMap(({ name, selected, isListed }) => stateOf({ event: selected >= 0 && `${name}:${selected}`, labels: isListed && name })), ...folded].sort();
+  },
+
+  restore(asked) {
+    askedOfDiagrams = asked;
+    for (const diagram of diagrams.values()) diagram.restore();
+  },
+};
 
 class Diagram {
   sheet = html("div", { class: "sheet", tabindex: 0, role: "application", "aria-label": "Space-time diagram. The arrow keys select events." });
@@ -15,8 +38,9 @@ class Diagram {
   selected = -1;
   isListed = false;
 
-  /** @param {import("./data.js").Excerpt} excerpt @param {(root: Element) => void} link @param {HTMLElement[]} items The steps of an explanation. */
-  constructor(excerpt, link, items = []) {
+  /** @param {string} name @param {import("./data.js").Excerpt} excerpt @param {(root: Element) => void} link @param {HTMLElement[]} items The steps of an explanation. */
+  constructor(name, excerpt, link, items = []) {
+    this.name = name;
     this.excerpt = excerpt;
     this.link = link;
     this.items = items;
@@ -32,13 +56,20 @@ class Diagram {
     this.items.forEach((item, step) => {
       item.tabIndex = 0;
       item.onfocus = () => this.select(excerpt.steps[step] ?? -1);
-      item.onclick = () => remember(item.id);
       item.onkeydown = onKeys({ ArrowDown: () => this.items[step + 1]?.focus(), ArrowUp: () => this.items[step - 1]?.focus() });
     });
     const move = (/** @type {number} */ by) => () => this.select(clamp(this.selected + by, 0, events.length - 1));
     this.sheet.onkeydown = onKeys({ ArrowRight: move(1), ArrowDown: move(1), ArrowLeft: move(-1), ArrowUp: move(-1), Escape: () => this.select(-1) });
-    this.select(-1);
+    diagrams.set(name, this);
+    this.restore();
     onWidth(this.sheet, () => this.draw());
+  }
+
+  restore() {
+    this.isListed = askedOfDiagrams.has("labels", this.name);
+    this.switch.ariaPressed = `${this.isListed}`;
+    const event = Number(askedOfDiagrams.getAll("event").find((value) => value.startsWith(`${this.name}:`))?.split(":")[1]);
+    this.select(this.excerpt.events[event] ? event : -1);
   }
 
   /** @param {number} at An event; -1: none. */
@@ -221,7 +252,7 @@ class Diagram {
 export function drawExplanations(excerpts, link) {
   excerpts.forEach((excerpt, at) => {
     const card = one(`#why-${at + 1}`);
-    if (card && excerpt.events.length > 0) one(".story", card)?.append(new Diagram(excerpt, link, all(".story li", card)).element);
+    if (card && excerpt.events.length > 0) one(".story", card)?.append(new Diagram(card.id, excerpt, link, all(".story li", card)).element);
   });
 }
 
@@ -237,7 +268,7 @@ function foldedDiagram(id, open, draw) {
 export function offerFaultDiagrams(excerpts, link) {
   excerpts.forEach((excerpt, at) => {
     const id = `fault-${at + 1}`;
-    if (excerpt) one(`#${id}`)?.after(foldedDiagram(`${id}-diagram`, at === 0, () => new Diagram(excerpt, link).element));
+    if (excerpt) one(`#${id}`)?.after(foldedDiagram(`${id}-diagram`, at === 0, () => new Diagram(id, excerpt, link).element));
   });
 }
 
@@ -247,5 +278,5 @@ export function traceDiagram({ id }, data, link, open) {
   const command = html("code", {}, `causet analyze INPUT --trace-id ${id} --open`);
   const absent = html("p", { class: "dim note" }, "This report has no diagram of this trace. ", command, " draws one, unless the trace has more than 20,000 events.");
   const isAsked = excerpt !== undefined && data.allTraces === 1;
-  return foldedDiagram("trace-diagram", open || isAsked, () => (excerpt ? new Diagram(excerpt, link).element : absent));
+  return foldedDiagram("trace-diagram", open || isAsked, () => (excerpt ? new Diagram(id, excerpt, link).element : absent));
 }

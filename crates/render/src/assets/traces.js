@@ -1,6 +1,7 @@
 // The traces of a page: their list, and the waterfall of one of them.
 
-import { button, count, counted, duration, fill, html, menu, onKeys, one, orderOf, remember, rememberOrder } from "./dom.js";
+import { button, count, counted, duration, fill, html, menu, onKeys, one } from "./dom.js";
+import { orderOf, setOrder, stateOf } from "./address.js";
 import { DECLINED } from "./box.js";
 import { traceDiagram } from "./spacetime.js";
 import { Waterfall, hue } from "./waterfall.js";
@@ -24,13 +25,15 @@ export class TraceView {
   listed = LISTED;
   /** @type {Waterfall | undefined} */
   waterfall;
+  /** The id of the trace that the reader has asked for, also if the page lacks it. @type {string | null} */
+  chosen = null;
 
   /** @param {import("./data.js").Data} data @param {(root: Element) => void} link @param {boolean} isLive */
   constructor(data, link, isLive) {
     this.data = data;
     this.link = link;
     this.sort = menu("Order of the traces", SORTS.map(([name]) => name), (index) => {
-      rememberOrder("traces", SORTS[index][0]);
+      setOrder("traces", SORTS[index][0]);
       this.refresh();
     });
     this.usualOrder = Number(isLive);
@@ -61,7 +64,8 @@ export class TraceView {
 
   nextMatch() {
     if (this.isDeclined) return;
-    if (!this.waterfall?.matches.size) this.open(this.matching()[0]);
+    const [first] = this.matching();
+    if (first && !this.waterfall?.matches.size) this.choose(first);
     this.waterfall?.nextMatch();
     this.element.scrollIntoView({ block: "nearest" });
   }
@@ -88,8 +92,8 @@ export class TraceView {
 
   /** @param {Trace} trace */
   choose(trace) {
+    this.chosen = trace.id;
     this.open(trace);
-    remember(`trace=${trace.id}`);
   }
 
   /** @param {Trace} trace @param {number} longest */
@@ -111,15 +115,24 @@ export class TraceView {
     this.refresh();
   }
 
-  /** Follows a link; false if the page does not have the trace. @param {string} id @param {string | null} span */
-  go(id, span) {
-    const trace = this.data.traces.find((each) => each.id === id);
-    if (!trace) {
-      this.waterfall = undefined;
-      fill(this.stage, []);
-    }
+  /** @returns {import("./address.js").State} */
+  state() {
+    const within = this.waterfall?.state() ?? [];
+    const trace = this.chosen ?? (within.length > 0 && this.waterfall?.trace.id);
+    return [...stateOf({ trace, listed: this.listed > LISTED && this.listed }), ...within];
+  }
+
+  /** @param {URLSearchParams} asked */
+  restore(asked) {
+    const { traces } = this.data;
+    this.chosen = asked.get("trace");
+    this.listed = Math.max(Number(asked.get("listed")) || 0, LISTED);
+
+    // The live page keeps the open trace when that has left its data.
+    const trace = this.chosen === null ? traces[0] : [this.waterfall?.trace, ...traces].find((each) => each?.id === this.chosen);
+    this.waterfall = undefined;
+    if (!trace) fill(this.stage, []);
     this.open(trace);
-    this.waterfall?.go(span);
-    return trace !== undefined;
+    this.waterfall?.restore(asked);
   }
 }

@@ -1,6 +1,7 @@
 // One trace as a tree of spans on a time axis, with its critical path, attributes and events.
 
-import { Viewport, button, count, counted, duration, facts, fill, html, onKeys, onWidth, remember, scale, ticks, toggle } from "./dom.js";
+import { Viewport, button, count, counted, duration, facts, fill, html, onKeys, onWidth, scale, ticks, toggle } from "./dom.js";
+import { stateOf } from "./address.js";
 import { attributeTerm } from "./box.js";
 
 /** @typedef {import("./data.js").Span} Span */
@@ -61,6 +62,7 @@ export class Waterfall {
     }
     const deepest = trace.spans.map(({ depth }) => depth).sort((a, b) => a - b)[UNFOLDED] ?? Infinity;
     for (const row of this.rows) row.isFolded = row.below > 0 && row.span.depth >= Math.max(deepest - 1, 1);
+    this.usualFolds = this.folds();
     const foldAll = (/** @type {boolean} */ fold) => () => {
       for (const row of this.rows) row.isFolded = fold && row.below > 0 && row.span.depth > 0;
       this.list();
@@ -159,15 +161,11 @@ export class Waterfall {
       ...span.critical.map(([from, to]) => stretch("crit", from, to)), ...span.events.map(([time]) => stretch("dot", time, time)),
       normal?.slower && stretch("usual", start, start + normal.p50),
     ];
-    const twist = html("span", { class: "twist", onclick: (/** @type {Event} */ event) => {
-      if (row.below === 0) return;
-      event.stopPropagation();
-      this.fold(row);
-    } });
+    const twist = html("span", { class: "twist" });
     const name = html("span", { class: "name", title: `${serviceAndNode(span)} ${span.name}` }, twist, span.error !== null && html("b", { class: "error" }, "✗ "),
       (!row.parent || serviceAndNode(row.parent.span) !== serviceAndNode(span)) && html("b", {}, `${serviceAndNode(span)} `), span.name,
       row.below > 0 && html("small", { class: row.hidesError ? "error" : "dim" }, ` +${count(row.below)}`));
-    const line = html("div", { class: "row", onclick: () => this.explain(row) }, name, html("span", { class: "track" }, ...track));
+    const line = html("div", { class: "row", onclick: ({ target }) => (target === twist && row.below > 0 ? this.fold(row) : this.explain(row)) }, name, html("span", { class: "track" }, ...track));
     return html("div", { role: "treeitem", "aria-level": span.depth + 1, class: span.error === null ? "" : "failed", style: `${hue(span.service)};--depth:${Math.min(span.depth, 24)}`, onfocus: () => this.select(row) }, line);
   }
 
@@ -193,7 +191,6 @@ export class Waterfall {
     if (open) open.remove();
     else row.element?.append(this.details(row.span));
     this.select(row, false);
-    remember(`trace=${this.trace.id}${open ? "" : `&span=${row.span.id}`}`);
   }
 
   /** @param {Span} span */
@@ -243,12 +240,43 @@ export class Waterfall {
     this.board.scrollTop += box - frame - this.board.clientHeight / 4;
   }
 
-  /** @param {string | null} id */
-  go(id) {
-    const row = this.rows.find(({ span }) => span.id === id);
-    this.reveal(row);
-    if (row?.element?.children.length === 1) row.element.append(this.details(row.span));
-    this.reveal(row);
+  /** The positions of the folded rows. */
+  folds() {
+    return this.rows.flatMap(({ isFolded }, at) => (isFolded ? [at] : [])).join(".");
+  }
+
+  /** Each `span` has its details open. A link to one says no more, so the rest is given only if it differs from that. @returns {import("./address.js").State} */
+  state() {
+    const explained = this.rows.filter(({ element }) => element?.children[1]);
+    const { selected, view } = this;
+    const isUsual = this.folds() === this.usualFolds && explained.every((row) => this.visible.includes(row));
+    return [...explained.flatMap(({ span }) => stateOf({ span: span.id })), ...stateOf({
+      row: selected !== explained.at(-1) && (selected ? this.rows.indexOf(selected) : -1),
+      folded: !isUsual && this.folds(),
+      critical: this.isCriticalOnly && "only",
+      zoom: (view.from > view.least || view.to < view.most) && view.range(),
+    })];
+  }
+
+  /** Expects the usual state. @param {URLSearchParams} asked */
+  restore(asked) {
+    const explained = this.rows.filter(({ span }) => asked.has("span", span.id));
+    for (const row of explained) {
+      this.reveal(row);
+      row.element?.append(this.details(row.span));
+    }
+    this.reveal(explained.at(-1));
+
+    const folded = asked.get("folded")?.split(".");
+    if (folded) this.rows.forEach((row, at) => (row.isFolded = row.below > 0 && folded.includes(`${at}`)));
+    this.isCriticalOnly = asked.has("critical");
+    this.critical.ariaPressed = `${this.isCriticalOnly}`;
+
+    const selected = this.rows[Number(asked.get("row") ?? NaN)];
+    if (selected) selected.element ??= this.draw(selected);
+    this.select(selected, false);
+    this.list();
+    this.view.showRange(asked.get("zoom"));
   }
 
   /** Marks the spans that pass a test. @param {((span: Span) => boolean) | null} test */

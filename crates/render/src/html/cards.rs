@@ -8,9 +8,11 @@ use crate::lattice;
 use crate::markup::{escape, shorten};
 use crate::numbers::counted;
 use crate::opening;
-use crate::outcome::{CheckResult, Confidence, Evidence, Report, RootCause, ServerFault, Violation, Why};
+use crate::outcome::{
+    CheckResult, Confidence, Evidence, Report, RootCause, ServerFault, ViolatingOperation, Violation, Why,
+};
 use crate::text::root_causes;
-use crate::timeline::{MAX_OPERATIONS, sources};
+use crate::timeline::{MAX_OPERATIONS, SourceLine, limited};
 use causet_checkers::order::Sort;
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -131,7 +133,7 @@ fn list(out: &mut String, cards: &[&Card<'_>], links: Links<'_>, most: Most) {
         match (case.counterexample, case.race) {
             (_, Some(race)) => super::race::race(out, race, links),
             (Some(example), _) => {
-                counterexample(out, &case.name, example, most.rows, at < svg::PICTURES.min(most.cases));
+                counterexample(out, &case.name, example, links, most.rows, at < svg::PICTURES.min(most.cases));
             }
             (None, None) => facts(out, case, most.text),
         }
@@ -148,13 +150,14 @@ fn facts(out: &mut String, case: &Case<'_>, most: usize) {
     put!(out, "<ul class=\"facts\">{}</ul>", lines.map(|line| format!("<li>{}</li>", name(line))).collect::<String>());
 }
 
-fn counterexample(out: &mut String, title: &str, example: &Violation, most: usize, has_room: bool) {
+fn counterexample(out: &mut String, title: &str, example: &Violation, links: Links<'_>, most: usize, has_room: bool) {
     argument::argument(out, &Vec::from_iter(example.steps().map(|(step, _)| step)), most);
     let faults: String = meanwhile(example).iter().map(|line| format!("<li>{}</li>", name(line))).collect();
     if !faults.is_empty() {
         put!(out, "<ul class=\"faults\">{faults}</ul>");
     }
-    let sources: Vec<String> = sources(example, MAX_OPERATIONS).iter().map(|line| name(line)).collect();
+    let located = example.operations.iter().filter(|of| of.place.is_some() || of.span_id.is_some());
+    let sources = limited(located.map(|operation| source(operation, links)).collect(), MAX_OPERATIONS);
     if !sources.is_empty() {
         put!(out, "<p class=\"examples\">{}</p>", sources.join("<br>"));
     }
@@ -168,6 +171,16 @@ fn counterexample(out: &mut String, title: &str, example: &Violation, most: usiz
              aria-label=\"timeline of {title}\">{body}</svg></div>"
         );
     }
+}
+
+/// Where an operation is recorded, with a link to its span.
+fn source(recorded: &ViolatingOperation, links: Links<'_>) -> String {
+    let SourceLine { time, source, operation } = SourceLine::of(recorded);
+    let source = match &recorded.span_id {
+        Some(span) => links.to(recorded.trace_id.as_deref().unwrap_or_default(), span, &name(&source)),
+        None => name(&source),
+    };
+    format!("{time}{source}  {}", name(&operation))
 }
 
 /// The fingerprint of the finding that would only repeat the card of a cause. A gate lists all that fail it.

@@ -8,7 +8,7 @@ use super::diagrams;
 use super::why::{EXPLANATIONS, in_order};
 use crate::changes;
 use crate::markup::shorten;
-use crate::outcome::{Aspect, CallChange, Dependency, DurationPlot, Report, ShownHistory, ShownTrace};
+use crate::outcome::{CallChange, Dependency, DurationPlot, Report, ShownHistory, ShownTrace};
 use crate::stacks::{StackPart, is_stack_attribute, stack_parts};
 use base64::prelude::{BASE64_STANDARD, Engine};
 use causet_checkers::order::Sort;
@@ -177,10 +177,9 @@ fn overview(report: &Report, cards: &[Card<'_>]) -> Value {
     };
     let normal = |change: &CallChange| {
         let base = change.base.filter(|_| change.caller.is_none())?;
-        let is_slower = change.severity.is_some() && change.changed.contains(&Aspect::Latency);
         Some(json!({
             "service": shorten(&change.service, TEXT), "name": shorten(change.title(), TEXT), "p50": base.p50_ns,
-            "p95": base.p95_ns, "slower": is_slower,
+            "p95": base.p95_ns, "slower": changes::is_slower(change),
         }))
     };
     let calls = calls(report);

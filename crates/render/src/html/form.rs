@@ -34,7 +34,7 @@ impl SearchForm {
         let [condition, since, until] = [&self.condition, &self.since, &self.until].map(|text| escape(text));
         let open = if since.is_empty() && until.is_empty() { "" } else { " open" };
         format!(
-            "<form id=\"search\" action=\"/analysis\" role=\"search\">\
+            "<form id=\"search\" action=\"/analysis\" role=\"search\" autocomplete=\"off\">\
              <input type=\"search\" id=\"filter\" name=\"where\" aria-label=\"Search\" value=\"{condition}\">{}\
              <details{open}><summary>Period</summary>\
              <input name=\"since\" aria-label=\"since\" value=\"{since}\" placeholder=\"since: -1h\" size=\"9\"> \

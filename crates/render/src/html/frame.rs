@@ -9,8 +9,10 @@ use std::sync::LazyLock;
 const STYLE: &str = include_str!("../assets/report.css");
 
 /// The modules of the script, each after those that it imports.
-const MODULES: [&str; 19] = [
+const MODULES: [&str; 21] = [
     include_str!("../assets/dom.js"),
+    include_str!("../assets/address.js"),
+    include_str!("../assets/folds.js"),
     include_str!("../assets/data.js"),
     include_str!("../assets/lookup.js"),
     include_str!("../assets/box.js"),
@@ -32,7 +34,7 @@ const MODULES: [&str; 19] = [
 ];
 
 /// An upper bound for the size of the frame.
-pub(super) const SIZE: usize = 170_000;
+pub(super) const SIZE: usize = 180_000;
 
 /// All modules as one, without comments and indentation. They share one scope, so imports and exports are dropped; each
 /// takes one line.

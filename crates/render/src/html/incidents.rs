@@ -15,24 +15,28 @@ fn shown(report: &Report) -> impl Iterator<Item = &Incident> {
 
 /// The rows for a chart whose axis covers this time.
 pub(super) fn lanes(report: &Report, axis: &Range<u64>) -> String {
-    let position =
-        |ns: u64| (ns.clamp(axis.start, axis.end) - axis.start) as f64 / (axis.end - axis.start).max(1) as f64;
-
     let mut rows = String::new();
     for (incident, number) in shown(report).zip(1..) {
-        let [from, to] = [incident.start_ns.unwrap_or(axis.start), incident.end_ns.unwrap_or(axis.end)].map(position);
-        let title = escape(&title(report, incident));
-        let class = if incident.is_over() { "masked" } else { "harmful" };
-        // A drawing of its own cuts off a label that is longer than the incident.
-        put!(
-            rows,
-            "<span>incident {number}</span><svg class=\"server\"><svg x=\"{:.1}%\" width=\"{:.1}%\"><title>{title}</title>\
-             <rect class=\"{class}\" width=\"100%\" height=\"100%\"/><text x=\"4\" y=\"68%\">{title}</text></svg></svg>",
-            100.0 * from,
-            (100.0 * (to - from)).max(0.2)
-        );
+        let period = incident.start_ns.unwrap_or(axis.start)..incident.end_ns.unwrap_or(axis.end);
+        rows += &lane(&format!("incident {number}"), &title(report, incident), &period, incident.is_over(), axis);
     }
     rows
+}
+
+pub(super) fn lane(label: &str, title: &str, period: &Range<u64>, is_over: bool, axis: &Range<u64>) -> String {
+    let position =
+        |ns: u64| (ns.clamp(axis.start, axis.end) - axis.start) as f64 / (axis.end - axis.start).max(1) as f64;
+    let [from, to] = [period.start, period.end].map(position);
+    let [label, title] = [label, title].map(escape);
+    let class = if is_over { "masked" } else { "harmful" };
+
+    // A drawing of its own cuts off a title that is longer than the incident.
+    format!(
+        "<span>{label}</span><svg class=\"server\"><svg x=\"{:.1}%\" width=\"{:.1}%\"><title>{title}</title>\
+         <rect class=\"{class}\" width=\"100%\" height=\"100%\"/><text x=\"4\" y=\"68%\">{title}</text></svg></svg>\n",
+        100.0 * from,
+        (100.0 * (to - from)).max(0.2)
+    )
 }
 
 pub(super) fn captions(out: &mut String, report: &Report) {
@@ -40,7 +44,7 @@ pub(super) fn captions(out: &mut String, report: &Report) {
         let title = escape(&title(report, incident));
         let link = evidence(incident).map(|id| format!("<a href=\"#{}\">{title}</a>", escape(&id)));
         let state = if incident.is_over() { "is over" } else { "is going on" };
-        let harm = harm(incident).map_or_default(|harm| format!("; {}", prose(&harm)));
+        let harm = incident.harm.as_ref().map_or_default(|of| format!("; {}", prose(&harm(of))));
         put!(
             out,
             "<p id=\"incident-{number}\">Incident {number} {state}{}: {}{harm}.</p>",

@@ -3,7 +3,7 @@
 use super::chart::{Series, chart_below};
 use crate::markup::escape;
 use crate::numbers::{clock, duration};
-use causet_report::outcome::{ServerAccount, ServerFault, ServerLane};
+use causet_report::outcome::{Incident, ServerAccount, ServerFault, ServerLane};
 
 const TICKS: u64 = 4;
 
@@ -11,11 +11,13 @@ const TICKS: u64 = 4;
 pub(super) fn section(
     out: &mut String,
     account: &ServerAccount,
+    incidents: &[Incident],
     most: usize,
     card_of: impl Fn(&ServerFault) -> Option<String>,
 ) {
     let faults = &account.faults[..account.faults.len().min(most)];
-    let lanes: String = account.lanes.iter().take(most).map(|server| lane(account, server, faults, most)).collect();
+    let lanes = account.lanes.iter().take(most).map(|server| lane(account, incidents, server, faults, most));
+    let lanes: String = lanes.collect();
 
     let values: Vec<Option<f64>> = account.slowest_ns.iter().map(|time| Some(*time as f64)).collect();
     let top = account.slowest_ns.iter().copied().max().unwrap_or(0);
@@ -61,7 +63,24 @@ fn caption(fault: &ServerFault, card: Option<String>) -> String {
     if fault.consequence.is_empty() { start } else { format!("{start}; {}", escape(&fault.consequence)) }
 }
 
-fn lane(account: &ServerAccount, server: &ServerLane, faults: &[ServerFault], most: usize) -> String {
+/// Without operations of clients, a fault has no count of its own, and the incidents of its service tell its harm.
+fn is_harmful(account: &ServerAccount, incidents: &[Incident], fault: &ServerFault) -> bool {
+    let is_its_incident = |incident: &Incident| {
+        incident.cause.as_ref().is_some_and(|cause| cause.service == fault.service)
+            && incident.start_ns.unwrap_or(0) < fault.end_ns.unwrap_or(u64::MAX)
+            && fault.start_ns < incident.end_ns.unwrap_or(u64::MAX)
+    };
+    let mut harmful = incidents.iter().filter(|incident| incident.harm.is_some());
+    fault.harmed > 0 || account.slowest_ns.is_empty() && harmful.any(is_its_incident)
+}
+
+fn lane(
+    account: &ServerAccount,
+    incidents: &[Incident],
+    server: &ServerLane,
+    faults: &[ServerFault],
+    most: usize,
+) -> String {
     let length = account.end_ns.saturating_sub(account.start_ns).max(1) as f64;
     let extent = |start: u64, end: u64| {
         let [x, width] = [start.saturating_sub(account.start_ns), end.saturating_sub(start)]
@@ -88,7 +107,7 @@ fn lane(account: &ServerAccount, server: &ServerLane, faults: &[ServerFault], mo
             "<svg {} height=\"75%\"><title>{}</title><rect class=\"{}\" width=\"100%\" height=\"100%\"/><text x=\"4\" y=\"72%\">{}</text></svg>",
             extent(fault.start_ns, fault.end_ns.unwrap_or(account.end_ns)),
             escape(&fault.title),
-            if fault.harmed > 0 { "harmful" } else { "masked" },
+            if is_harmful(account, incidents, fault) { "harmful" } else { "masked" },
             escape(&fault.fault)
         );
     }

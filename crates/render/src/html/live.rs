@@ -3,11 +3,11 @@
 use super::chart::{Series, chart};
 use super::form::SearchForm;
 use super::frame::{self, Home};
-use super::parts::{Links, name, table};
+use super::parts::{Links, name, prose, table};
 use super::{Setting, main};
 use crate::markup::escape;
 use crate::numbers::{clock, count, counted, duration, moment};
-use crate::outcome::{Comparison, Report, TimeWindow};
+use crate::outcome::{Comparison, LiveIncident, Report, TimeWindow};
 use causet_checkers::order::Sort;
 
 /// Seconds in the chart of rates.
@@ -15,6 +15,7 @@ use causet_checkers::order::Sort;
 pub const SECONDS: usize = 120;
 /// Traces in the list that needs no script.
 const TRACES: usize = 20;
+const WAITING: &str = "waiting for traces";
 
 /// The policy for the header of a response.
 #[doc(hidden)]
@@ -22,16 +23,37 @@ pub fn policy() -> String {
     frame::policy().replace("form-action 'none'", "form-action 'self'") + "; connect-src 'self'; frame-ancestors 'none'"
 }
 
-/// The content of the live page without its rates. One in `one_in` traces was analyzed, and `served`
-/// tells whether a trace is in memory. Services send their spans to `endpoint`.
+/// What the live page has besides the report of its window.
 #[doc(hidden)]
-pub fn content(report: &Report, headline: &str, one_in: u64, endpoint: &str, served: &dyn Fn(&str) -> bool) -> String {
-    if report.analysis.summary.is_none() && report.results.is_empty() {
-        return waiting(endpoint);
+pub struct Situation<'a> {
+    /// Empty if there is nothing to say yet.
+    pub headline: &'a str,
+    /// Sentences on what is not checked, or not yet.
+    pub caveats: &'a [String],
+    /// The latest first.
+    pub incidents: &'a [LiveIncident],
+    /// One in this many traces was analyzed.
+    pub one_in: u64,
+    /// Where services send their spans.
+    pub endpoint: &'a str,
+    /// Whether the collector can show a trace.
+    pub has_trace: &'a dyn Fn(&str) -> bool,
+}
+
+/// The content of the live page without its rates.
+#[doc(hidden)]
+pub fn content(report: &Report, situation: &Situation<'_>) -> String {
+    let Situation { headline, caveats, incidents, one_in, endpoint, has_trace } = *situation;
+    let caveats: String = caveats.iter().map(|text| format!("<p class=\"unknown\">{}</p>\n", prose(text))).collect();
+    if report.analysis.summary.is_none() && report.results.is_empty() && incidents.is_empty() {
+        return waiting(endpoint, &caveats);
     }
-    let links = Links { served: Some(served) };
-    let lead = window(report, one_in) + &SearchForm::default().breakdowns();
-    main(report, &Setting { headline: Some(headline), lead: &lead, traces: &latest(report, links), links })
+
+    let headline = Some(if headline.is_empty() { WAITING } else { headline });
+    let links = Links { served: Some(has_trace) };
+    let lead = caveats + &window(report, one_in) + &SearchForm::default().breakdowns();
+    let traces = &latest(report, links);
+    main(report, &Setting { headline, lead: &lead, traces, incidents, links, ..Setting::default() })
 }
 
 /// Which traces the counts are about, and what they were compared with.
@@ -72,11 +94,11 @@ fn window(report: &Report, one_in: u64) -> String {
     )
 }
 
-fn waiting(endpoint: &str) -> String {
+fn waiting(endpoint: &str, caveats: &str) -> String {
     // An address for all interfaces is none that a service can send to.
     let endpoint = endpoint.replace("//0.0.0.0:", "//localhost:").replace("//[::]:", "//localhost:");
     format!(
-        "<nav id=\"contents\" aria-label=\"sections\"></nav>\n<header id=\"top\">\n<h1 class=\"dim\">waiting for traces</h1>\n\
+        "<nav id=\"contents\" aria-label=\"sections\"></nav>\n<header id=\"top\">\n<h1 class=\"dim\">{WAITING}</h1>\n{caveats}\
          <p>Start a service with <code>OTEL_EXPORTER_OTLP_ENDPOINT={}</code> and \
          <code>OTEL_EXPORTER_OTLP_PROTOCOL=http/protobuf</code>.</p>\n\
          <p><a href=\"/search\">Search</a> finds the traces that are already in the store.</p>\n</header>\n",

@@ -18,6 +18,7 @@ mod diff;
 mod exceptions;
 mod form;
 mod frame;
+mod incident_log;
 mod incidents;
 mod lanes;
 mod levels;
@@ -40,13 +41,15 @@ mod why;
 pub(super) use parts::{Links, name, table};
 
 use super::cases::{Case, Level, cases, describe};
-use super::headline::{coverage, headline};
+use super::headline::{coverage, instead_of_no_findings};
 use super::markup::{escape, shorten};
 use super::numbers::{count, share};
 use super::opening::{self, Kind};
 use super::text::distinctions;
 use super::{Look, Renderer, Syntax, filtered, lattice};
-use crate::outcome::{Answer, Confidence, Problem, Report, Severity, Source, Summary, Weight};
+use crate::outcome::{
+    Answer, Confidence, Finding, IncidentStatus, LiveIncident, Problem, Report, Severity, Source, Summary, Weight,
+};
 use cards::Card;
 use parts::{Fold, NAME, Page, prose};
 use std::collections::BTreeSet;
@@ -73,7 +76,21 @@ struct Setting<'a> {
     /// Markup that follows the counts, and markup that stands for the traces without scripts.
     lead: &'a str,
     traces: &'a str,
+    /// The incidents that a collector has followed, the latest first.
+    incidents: &'a [LiveIncident],
+    /// What a server knows of the operations in the spans, if it has found no violation.
+    operations: Operations,
     links: Links<'a>,
+}
+
+/// An analysis does not check the operations that spans record, so its page must not sound like a pass of them.
+#[derive(Clone, Copy, Default, PartialEq, Eq)]
+#[doc(hidden)]
+pub enum Operations {
+    #[default]
+    Unchecked,
+    Undecided,
+    Valid,
 }
 
 /// What follows the headline.
@@ -105,7 +122,11 @@ impl Lead {
 fn render(report: &Report, _: &Look) -> String {
     let main = main(report, &Setting::default());
     frame::document(
-        &format!("causet {}: {}", report.command, cause(report).unwrap_or_else(|| summary(report))),
+        &format!(
+            "causet {}: {}",
+            report.command,
+            cause(report).unwrap_or_else(|| summary(report, Operations::Unchecked))
+        ),
         &main,
         frame::Home::File,
     )
@@ -138,6 +159,7 @@ fn main(report: &Report, setting: &Setting<'_>) -> String {
 fn markup(report: &Report, (all, cards): (&[Case<'_>], &[Card<'_>]), setting: &Setting<'_>, most: Most) -> String {
     let (mut page, links) = (Page::default(), setting.links);
     let lead = Lead::of(report, setting);
+    page.part("incidents", "Incidents", Fold::Never, |out| incident_log::section(out, setting.incidents));
     match lead {
         Lead::Waterfall => traces(&mut page, report, setting, most),
         Lead::Timeline => history(&mut page, report),
@@ -168,7 +190,8 @@ fn markup(report: &Report, (all, cards): (&[Case<'_>], &[Card<'_>]), setting: &S
     page.part("causes", "Cause", Fold::Never, |out| cards::causes(out, report, is_headline, links));
     if let Some(account) = &report.analysis.servers {
         page.part("cluster", "Servers", Fold::Never, |out| {
-            lanes::section(out, account, most.rows, |fault| cards::of_fault(report, cards, fault, most));
+            let incidents = &report.analysis.incidents;
+            lanes::section(out, account, incidents, most.rows, |fault| cards::of_fault(report, cards, fault, most));
         });
     }
     if is_investigation {
@@ -231,6 +254,7 @@ fn traces(page: &mut Page, report: &Report, setting: &Setting<'_>, most: Most) {
 fn top(report: &Report, (all, cards): (&[Case<'_>], &[Card<'_>]), setting: &Setting<'_>) -> String {
     let mut out = String::new();
     let class = match (report.answer(), all.iter().map(Case::level).max()) {
+        _ if setting.incidents.iter().any(|incident| incident.status == IncidentStatus::Open) => "error",
         (Some(Answer::Holds), _) if lattice::is_only_partial(report) => "unknown",
         (Some(answer), _) => answer.id(),
         (None, Some(Level::Error)) => "error",
@@ -245,7 +269,7 @@ fn top(report: &Report, (all, cards): (&[Case<'_>], &[Card<'_>]), setting: &Sett
         .map_or_else(String::new, |gate| format!("{} · ", gate.config));
     let command = escape(&format!("{config}causet {}", report.command));
     put!(out, "<p class=\"dim\">{command} {}</p>", env!("CARGO_PKG_VERSION"));
-    let summary = setting.headline.map_or_else(|| summary(report), str::to_owned);
+    let summary = setting.headline.map_or_else(|| summary(report, setting.operations), str::to_owned);
 
     // A verdict, also an unknown one, matters more than where the time went.
     let mut sentences = opening::sentences(report).into_iter().filter(|_| setting.headline.is_none());
@@ -275,11 +299,22 @@ fn top(report: &Report, (all, cards): (&[Case<'_>], &[Card<'_>]), setting: &Sett
 }
 
 /// The headline, with the races that only the page has.
-fn summary(report: &Report) -> String {
+fn summary(report: &Report, operations: Operations) -> String {
+    let has_operations = opening::is_analysis(report) && report.analysis.summary.is_some_and(|of| of.operations > 0);
+    let headline = |no_findings: &str| {
+        let words = match operations {
+            _ if report.results.iter().any(|result| result.answer != Answer::Holds) => None,
+            Operations::Undecided => Some("the check of the operations is undecided; `causet check` says why"),
+            Operations::Unchecked if has_operations => Some("the operations are not checked; `causet check` does that"),
+            _ => Some(no_findings),
+        };
+        instead_of_no_findings(report, words)
+    };
+
     match crate::races::by_certainty(&report.glance.races) {
-        Some(races) => format!("{races}; {}", crate::headline::beside_a_problem(report)),
-        None if cause(report).is_some() => crate::headline::beside_a_problem(report),
-        None => with_properties(report).unwrap_or_else(|| headline(report)),
+        Some(races) => format!("{races}; {}", headline("no other findings")),
+        None if cause(report).is_some() => headline("no other findings"),
+        None => with_properties(report).unwrap_or_else(|| headline("no findings")),
     }
 }
 
@@ -309,7 +344,10 @@ fn with_properties(report: &Report) -> Option<String> {
 }
 
 fn cause(report: &Report) -> Option<String> {
-    if let Some(outage) = report.analysis.outages().next() {
+    let has_current_cause = report.analysis.incidents.first().is_some_and(|first| {
+        !first.is_over() && first.cause.is_some() && report.analysis.outages().all(|outage| is_over(report, outage))
+    });
+    if let Some(outage) = report.analysis.outages().next().filter(|_| !has_current_cause) {
         return Some(opening::Claim::of_outage(outage).subject);
     }
     let cause = report.analysis.root_causes.first().filter(|cause| cause.confidence > Confidence::Low)?;
@@ -319,10 +357,16 @@ fn cause(report: &Report) -> Option<String> {
     Some(format!("{} {}", opening::name(cause), opening::verdict(report, cause)))
 }
 
+/// Whether the incidents that a finding belongs to have ended.
+fn is_over(report: &Report, finding: &Finding) -> bool {
+    let mut incidents = report.analysis.incidents.iter();
+    incidents.all(|incident| incident.is_over() || !incident.symptoms.findings.contains(&finding.fingerprint))
+}
+
 /// The first violation of a property or an expectation, or else the cause.
 fn what_is_wrong(report: &Report, cards: &[Card<'_>], setting: &Setting<'_>) -> Option<String> {
-    // The live page counts its violations instead.
-    if setting.headline.is_some() && report.results.iter().any(|of| of.answer == Answer::Violated) {
+    // The live page counts its violations and open incidents instead.
+    if setting.headline.is_some() {
         return None;
     }
 

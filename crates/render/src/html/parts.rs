@@ -66,7 +66,7 @@ impl Page {
 /// Makes links to spans. The script leads them to the traces in the page.
 #[derive(Clone, Copy, Default)]
 pub(crate) struct Links<'a> {
-    /// Whether the server of the page has a trace at `/trace/ID`.
+    /// Whether the server of the page has a trace at `/trace/ID`. For an empty id: whether it can look for the trace of a span.
     pub served: Option<&'a dyn Fn(&str) -> bool>,
 }
 
@@ -75,8 +75,11 @@ impl Links<'_> {
     pub(crate) fn to(self, trace: &str, span: &str, label: &str) -> String {
         let is_served = self.served.is_some_and(|served| served(trace));
         let (trace, span) = (escape(trace), escape(span));
-        let href =
-            if is_served { format!(" href=\"/trace/{trace}#trace={trace}&amp;span={span}\"") } else { String::new() };
+        let href = match is_served {
+            true if !trace.is_empty() => format!(" href=\"/trace/{trace}#trace={trace}&amp;span={span}\""),
+            true if !span.is_empty() => format!(" href=\"/trace?span={span}\""),
+            _ => String::new(),
+        };
         format!("<a{href} data-trace=\"{trace}\" data-span=\"{span}\">{label}</a>")
     }
 
@@ -117,16 +120,31 @@ pub(super) fn term(key: &str, value: &str) -> String {
     format!("<a data-key=\"{}\">{}</a>", escape(key), name(value))
 }
 
-/// A sentence in which the parts between backticks are shown as code.
+/// A sentence in which the parts between backticks are shown as code. Each long part loses its middle, so that a long value
+/// does not take the rest of the sentence with it.
 pub(super) fn prose(text: &str) -> String {
-    let text = shorten(text, NAME * 2);
-    let parts: Vec<String> = text.split('`').map(escape).collect();
+    const MAX_PARTS: usize = 41;
+
+    let parts: Vec<&str> = text.split('`').collect();
     // An unpaired backtick is shown as it is.
-    if parts.len().is_multiple_of(2) {
-        return escape(&text);
+    if parts.len().is_multiple_of(2) || parts.len() > MAX_PARTS {
+        return escape(&without_middle(text, NAME * 2));
     }
-    let mark = |(at, part): (usize, &String)| if at % 2 == 1 { format!("<code>{part}</code>") } else { part.clone() };
+
+    let mark = |(at, part): (usize, &&str)| match at % 2 {
+        0 => escape(&without_middle(part, NAME * 2)),
+        _ => format!("<code>{}</code>", escape(&without_middle(part, NAME))),
+    };
     parts.iter().enumerate().map(mark).collect()
+}
+
+/// Long values tend to differ at their end, so that is kept.
+fn without_middle(text: &str, most: usize) -> String {
+    if text.chars().nth(most).is_none() {
+        return text.to_owned();
+    }
+    let end = text.char_indices().nth_back(most / 2).map_or(0, |(at, _)| at);
+    shorten(text, most / 2) + &text[end..]
 }
 
 /// A table with a maximum number of rows, without its empty columns. The first `texts` columns are text, the others

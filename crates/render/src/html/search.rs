@@ -1,6 +1,8 @@
 //! The pages on which a server searches its whole input. They are plain forms, so each result has an address.
 
 #[doc(hidden)]
+pub use super::Operations;
+#[doc(hidden)]
 pub use super::breakdown::{MAX_LINES, interval_ns};
 #[doc(hidden)]
 pub use super::form::SearchForm;
@@ -46,7 +48,7 @@ fn titled(form: &SearchForm, title: &str, page: Page) -> String {
 }
 
 /// The page of a report, whose links lead to any trace of the input.
-pub fn report(form: &SearchForm, report: &Report) -> String {
+pub fn report(form: &SearchForm, report: &Report, operations: Operations) -> String {
     let mut lead = if report.results.is_empty() { navigation(form) } else { String::new() };
     if let Some(trace) = &report.analysis.trace {
         put!(
@@ -57,11 +59,11 @@ pub fn report(form: &SearchForm, report: &Report) -> String {
         );
     }
 
-    let links = Links { served: Some(&|trace| !trace.is_empty()) };
+    let links = Links { served: Some(&|_| true) };
     document(
         &form.markup(false),
-        &summary(report),
-        &main(report, &Setting { lead: &lead, links, ..Setting::default() }),
+        &summary(report, operations),
+        &main(report, &Setting { lead: &lead, operations, links, ..Setting::default() }),
     )
 }
 

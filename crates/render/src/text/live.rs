@@ -1,9 +1,11 @@
 //! What is new while traces arrive, in lines: `causet collect` prints them.
 
-use crate::outcome::{Answer, CheckResult, Report, SpanRef};
+use crate::numbers::clock;
+use crate::opening::{harm, live_name, live_period};
+use crate::outcome::{Answer, CheckResult, IncidentEvent, IncidentNews, Report, SpanRef};
 use crate::{ndjson, onsets, tame};
 
-/// A line for each error, violation, correction, summary of violations, finding and suspect.
+/// A line for each error, violation, correction, summary of violations, finding, incident and root cause.
 #[doc(hidden)]
 pub fn news(report: &Report) -> String {
     let errors = report.errors.iter().map(|error| format!("error      {}", error.message));
@@ -13,13 +15,12 @@ pub fn news(report: &Report) -> String {
         let place = [service.as_str(), operation.as_str()].join(" ");
         format!("{:<10} {}: {}", finding.severity.id(), place.trim(), finding.title)
     });
-    let causes = report.analysis.causes_beyond_faults();
-    let causes = causes.map(|cause| format!("root cause {}: {}", cause.service, cause.reason));
+    let incidents = report.incident_news.iter().flat_map(incident);
     let summaries = onsets::announced_summaries(report).map(|summary| format!("summary    {summary}"));
-    lines(errors.chain(report.results.iter().map(result)).chain(summaries).chain(findings).chain(causes))
+    lines(errors.chain(report.results.iter().map(result)).chain(summaries).chain(findings).chain(incidents))
 }
 
-/// The same as JSON objects: `error` and `root-cause`, and the others as in `ndjson`.
+/// The same as JSON objects: `error`, `incident` and `root-cause`, and the others as in `ndjson`.
 #[doc(hidden)]
 pub fn news_as_json(report: &Report) -> String {
     fn object(kind: &str, item: &impl serde::Serialize) -> String {
@@ -33,7 +34,31 @@ pub fn news_as_json(report: &Report) -> String {
     others.pop();
     let others = others.iter().map(ToString::to_string);
     let causes = report.analysis.root_causes.iter().map(|cause| object("root-cause", cause));
-    lines(errors.chain(others).chain(causes))
+    let incidents = report.incident_news.iter().map(|news| object("incident", news));
+    lines(errors.chain(others).chain(incidents).chain(causes))
+}
+
+/// One line, and another for the cause if that is news.
+fn incident(IncidentNews { event, incident }: &IncidentNews) -> Vec<String> {
+    let word = match event {
+        IncidentEvent::Opened => "opened",
+        IncidentEvent::Changed => "changed",
+        IncidentEvent::Resolved => "resolved",
+        IncidentEvent::Lasting => "lasting",
+    };
+    let (id, suspect) = (&incident.id, &incident.suspect);
+    let what = format!("{} ({}, {})", live_name(suspect), suspect.fault, incident.severity.id());
+    let mut line = format!("{word:<10} incident {id} in {what}, {}", live_period(incident, clock));
+
+    match event {
+        IncidentEvent::Resolved => vec![line],
+        IncidentEvent::Lasting => vec![line + ": this level counts as normal now"],
+        IncidentEvent::Opened | IncidentEvent::Changed => {
+            line.extend(incident.harm.iter().map(|of| format!(": {}", harm(of))));
+            let cause = suspect.reason.as_ref().map(|reason| format!("root cause {}: {reason}", suspect.service));
+            std::iter::once(line).chain(cause).collect()
+        }
+    }
 }
 
 fn result(result: &CheckResult) -> String {

@@ -325,13 +325,14 @@ fn operations(out: &mut String, report: &Report, tables: &Tables, look: &Look, (
 
 fn dependencies(out: &mut String, report: &Report, tables: &Tables, look: &Look, (timed, rows): (bool, usize)) {
     let shown = tables.dependencies.iter().take(rows).map(|row| {
+        let percentile = |ns: u64| if row.p99_ns == 0 { "–".to_owned() } else { duration(ns) };
         vec![
             row.caller.clone(),
             format!("→ {}", row.callee),
             count(row.calls),
             if row.errors == 0 { "–".into() } else { share(row.errors, row.calls) },
-            duration(row.p50_ns),
-            duration(row.p99_ns),
+            percentile(row.p50_ns),
+            percentile(row.p99_ns),
         ]
     });
     let columns = vec!["caller", "callee", "calls", "errors", "p50", "p99"];

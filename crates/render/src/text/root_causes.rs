@@ -135,7 +135,7 @@ fn further_suspect(out: &mut String, report: &Report, cause: &RootCause, look: &
     put!(out, "{}", truncated(&line, width(look)));
 
     for incident in report.analysis.incidents_of(cause).filter(|_| look.verbosity >= 0) {
-        if let Some(harm) = harm(incident) {
+        if let Some(harm) = incident.harm.as_ref().map(harm) {
             let line = format!("{harm}{}", when(report, incident.start_ns, incident.end_ns));
             put!(out, "  {}", truncated(&line, width(look).saturating_sub(2)));
         }
@@ -351,7 +351,7 @@ pub(crate) fn closer(report: &Report) -> Option<&String> {
 /// The requests that a suspect has harmed, the services that wait for it, and its earlier incidents, as sentences.
 pub(crate) fn effects(report: &Report, cause: &RootCause) -> Vec<String> {
     let mut incidents = report.analysis.incidents_of(cause);
-    let harmed = incidents.next().and_then(harm);
+    let harmed = incidents.next().and_then(|incident| incident.harm.as_ref().map(harm));
     let slow = cause.impact.as_ref().is_none_or(|impact| !impact.failed);
 
     // The impact counts the traces of all its incidents together.
@@ -359,7 +359,7 @@ pub(crate) fn effects(report: &Report, cause: &RootCause) -> Vec<String> {
     let mut sentences = Vec::from_iter(impact.map(|impact| explained(impact, cause)).or(harmed));
     sentences.extend(waiting(&cause.waiting, slow, service(cause)));
     for earlier in incidents {
-        let harmed = harm(earlier).map_or_default(|harm| format!(": {harm}"));
+        let harmed = earlier.harm.as_ref().map_or_default(|of| format!(": {}", harm(of)));
         sentences.push(format!(
             "another incident with this cause is over{}{harmed}",
             when(report, earlier.start_ns, earlier.end_ns)

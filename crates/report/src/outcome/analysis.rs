@@ -288,7 +288,8 @@ pub struct OperationStats {
     pub self_total_ns: u64,
 }
 
-/// Calls from one service to another. Durations are those of the client spans, or else of the callee's.
+/// Calls from one service to another. Durations are those of the client spans, or else of the callee's. Failed calls that no
+/// server has recorded are counted too, but have no part in the durations, which are 0 if there are no other calls.
 #[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize, JsonSchema)]
 pub struct Dependency {
     /// The calling service.

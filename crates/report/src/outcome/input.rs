@@ -77,7 +77,7 @@ impl InputAccount {
     /// Whether it is a file that a store keeps beside its data.
     #[doc(hidden)]
     pub fn is_marker(&self) -> bool {
-        [".lock", ".archiving", ".causet-end", ".causet-journal"]
+        [".lock", ".archiving", ".causet-end", ".causet-journal", ".causet-incidents"]
             .iter()
             .any(|name| std::path::Path::new(&self.path).ends_with(name))
     }

@@ -26,6 +26,7 @@ mod incident;
 mod incident_list;
 mod input;
 mod issue;
+mod live_incident;
 mod live_run;
 mod merge;
 mod order;
@@ -91,6 +92,8 @@ pub use incident::{Footprint, OutagePeriod};
 pub use input::EMPTY_RUN;
 pub use input::{EMPTY_FOLDER, Ignored, InputAccount, InputError, InputState, Skip, Skipped};
 pub use issue::{Difference, Issue, distinct};
+#[doc(hidden)]
+pub use live_incident::{IncidentEvent, IncidentNews, IncidentStatus, LiveIncident, LiveSuspect};
 pub use live_run::{
     DiskChange, ErrorCount, FaultCoverage, LiveRun, LogLine, MessageCounts, RunCoverage, RunInterval, ScheduleSize,
     ServerCoverage, ShrunkRun, StableLatencies, ViolationPeriod,

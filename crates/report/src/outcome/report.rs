@@ -1,10 +1,10 @@
 //! The whole result of a command.
 
 use super::{
-    Analysis, AnomalyIds, Changes, CheckResult, Excuse, Exhibits, Expectation, Filtered, Gate, Glance, InputAccount,
-    InputError, LabReport, LiveRun, MatchingTrace, Order, OrderClocks, PairCoverage, ProvokedPair, QueryRow, Race,
-    RaceCoverage, Remark, Repair, SelectionValue, Severity, Simulation, TestChange, TimedEvent, Unknown, UnreadField,
-    Why,
+    Analysis, AnomalyIds, Changes, CheckResult, Excuse, Exhibits, Expectation, Filtered, Gate, Glance, IncidentNews,
+    InputAccount, InputError, LabReport, LiveRun, MatchingTrace, Order, OrderClocks, PairCoverage, ProvokedPair,
+    QueryRow, Race, RaceCoverage, Remark, Repair, SelectionValue, Severity, Simulation, TestChange, TimedEvent,
+    Unknown, UnreadField, Why,
 };
 use schemars::JsonSchema;
 use serde::de::DeserializeOwned;
@@ -77,6 +77,10 @@ pub struct Report {
     /// Whether an analysis has seen a reason to suggest a search for races.
     #[serde(skip)]
     pub has_overlapping_writes: bool,
+    /// What has just happened to the incidents of a collector.
+    #[serde(skip)]
+    #[doc(hidden)]
+    pub incident_news: Vec<IncidentNews>,
     /// What only the `html` page shows.
     #[serde(skip)]
     pub exhibits: Exhibits,
@@ -186,6 +190,7 @@ impl Report {
     #[doc(hidden)]
     pub fn take_unserialized(&mut self, original: &mut Self) {
         self.has_overlapping_writes = original.has_overlapping_writes;
+        self.incident_news = std::mem::take(&mut original.incident_news);
         self.exhibits = std::mem::take(&mut original.exhibits);
         self.glance = std::mem::take(&mut original.glance);
 

@@ -3,7 +3,7 @@
 //! A fault has a finding `faulty-server`, and may also be a cause with a finding `root-cause`. JSON keeps them all. Other formats
 //! ask here, in order to print the fault once.
 
-use super::{Analysis, Finding, RootCause, ServerFault};
+use super::{Analysis, Finding, ServerFault};
 
 impl ServerFault {
     /// The title of its findings, and the reason of its cause.
@@ -36,12 +36,5 @@ impl Analysis {
     #[doc(hidden)]
     pub fn is_redundant(&self, finding: &Finding) -> bool {
         finding.is_informational && self.findings.iter().any(|other| finding.is_restated_by(other))
-    }
-
-    /// The causes that are not the fault of a server with a finding of its own.
-    #[doc(hidden)]
-    pub fn causes_beyond_faults(&self) -> impl Iterator<Item = &RootCause> {
-        let causes = self.root_causes.iter();
-        causes.filter(|cause| !self.findings.iter().any(|finding| finding.is_fault(&cause.reason, cause.onset_ns)))
     }
 }

@@ -67,6 +67,7 @@ impl Report {
             race_coverage: _,
             pair_coverage: _,
             has_overlapping_writes: _,
+            incident_news: _,
 
             // What is only shown.
             exhibits: _,

@@ -56,6 +56,7 @@ mod timeouts;
 mod transport;
 #[doc(hidden)]
 pub mod undecided;
+mod unserved;
 mod waiters;
 #[doc(hidden)]
 pub mod waiting;
@@ -110,6 +111,8 @@ pub use sampling::Sampling;
 pub use service_graph::{ServiceCalls, ServiceGraph};
 #[doc(hidden)]
 pub use timeouts::Departure;
+#[doc(hidden)]
+pub use unserved::UnservedCalls;
 #[doc(hidden)]
 pub use work::Works;
 

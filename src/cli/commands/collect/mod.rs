@@ -109,10 +109,13 @@ struct Judging {
     /// Wait this long for late spans before checking a trace, since exporters send spans in batches
     #[arg(long, value_name = "DURATION", value_parser = duration, default_value = "10s")]
     max_delay: Duration,
-    /// Format of violations and findings on standard output
+    /// Close an incident as lasting once its level has been steady this long, unless requests fail
+    #[arg(long, value_name = "DURATION", value_parser = duration, default_value = "1h")]
+    lasting_after: Duration,
+    /// Format of violations, findings and incidents on standard output
     #[arg(long, value_enum, default_value_t = Stream::Text, value_name = "FORMAT")]
     report: Stream,
-    /// Print violations and findings as JSON lines; short for --report ndjson
+    /// Print violations, findings and incidents as JSON lines; short for --report ndjson
     #[arg(long, overrides_with = "report")]
     json: bool,
     /// With --timeout: whether an unknown verdict fails the run
@@ -220,9 +223,9 @@ impl Sharing {
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq, clap::ValueEnum)]
 enum Stream {
-    /// One line per violation or finding
+    /// One line per violation, finding, incident or root cause
     Text,
-    /// One JSON object per line: `result` and `finding` as in `causet check --report ndjson`, `error` and `root-cause`
+    /// One JSON object per line: `result` and `finding` as in `causet check --report ndjson`, `error`, `incident` and `root-cause`
     Ndjson,
 }
 
@@ -336,6 +339,7 @@ fn collector(args: &Arguments, global: &Global, loaded: Option<&Loaded>) -> Resu
         thresholds: plan.as_ref().map(|plan| plan.thresholds.clone()).unwrap_or_default(),
         gate: plan.map(Arc::new),
         delay: args.live.max_delay,
+        lasting_after: args.live.lasting_after,
         hosts: args.allow_host.clone(),
         upload_timeout: args.upload_timeout,
         peer_issuers: args.sharing.tls_peer_ca.clone(),

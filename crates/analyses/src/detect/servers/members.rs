@@ -180,7 +180,11 @@ impl Members {
         let members = || services.iter().flat_map(|service| &self.services[*service]);
         let start_ns =
             members().filter(|(_, member)| member.requests.count > 0).map(|(_, member)| member.requests.first).min()?;
-        let end_ns = members().map(|(_, member)| member.last_seen).max()?;
+
+        // If all members are down, only the calls to them show how long that lasts.
+        let dead = self.addresses.values().filter(|address| self.death(address).is_some());
+        let last_seen = members().map(|(_, member)| member.last_seen);
+        let end_ns = last_seen.chain(dead.map(|address| address.unanswered.last)).max()?;
 
         let lane = |(instance, member): (&String, &Member)| ServerLane {
             service: member.last_span.service.clone(),
