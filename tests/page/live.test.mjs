@@ -1,40 +1,21 @@
 // The collector's live page while spans arrive.
 
 import assert from "node:assert/strict";
-import { spawn } from "node:child_process";
 import { createServer } from "node:http";
-import { createInterface } from "node:readline";
 import { after, test } from "node:test";
-import { CAUSET, launch, open, painted } from "./browser.mjs";
+import { launch, open, painted } from "./browser.mjs";
 import { attributes, order, span } from "./inputs.mjs";
+import { collect } from "./servers.mjs";
 
 const shop = createServer((_, response) => response.setHeader("content-type", "text/html").end("<p>shop"));
 await new Promise((done) => shop.listen(0, "127.0.0.1", () => done(null)));
 const origin = `http://127.0.0.1:${/** @type {import("node:net").AddressInfo} */ (shop.address()).port}`;
-const ports = ["grpc", "http", "page"].flatMap((service) => ["--listen", `${service}=127.0.0.1:0`]);
-const options = ["--max-delay", "300ms", "--allow-origin", origin, "--property", "linearizable", "--model", "register"];
-const collector = spawn(CAUSET, ["collect", ...options, ...ports], { stdio: ["ignore", "ignore", "pipe"] });
+const { otlp, live, send } = await collect("--max-delay", "300ms", "--allow-origin", origin, "--property", "linearizable", "--model", "register");
 const browser = await launch();
 after(async () => {
   await browser.close();
-  collector.kill();
   shop.close();
 });
-
-/** @type {string[]} */
-const addresses = [];
-for await (const line of createInterface({ input: collector.stderr })) {
-  addresses.push(...(line.match(/http:\/\/\S+/) ?? []));
-  if (addresses.length === 2) break;
-}
-collector.stderr.resume();
-const [otlp, live] = addresses;
-
-/** @param {object} request */
-async function send(request, signal = "traces") {
-  const answer = await fetch(`${otlp}/v1/${signal}`, { method: "POST", headers: { "content-type": "application/json" }, body: JSON.stringify(request) });
-  assert.equal(answer.status, 200);
-}
 
 /** A trace of one span. @param {number} trace @param {string} name @param {object} [more] */
 const single = (trace, name, more) => span({ trace, id: trace, service: "other", name, from: (trace % 10) * 50, to: (trace % 10) * 50 + 5, epoch: Date.now(), more });

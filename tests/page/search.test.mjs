@@ -1,13 +1,12 @@
 // `causet view`: the search of a whole input, and the comparison of two traces.
 
 import assert from "node:assert/strict";
-import { spawn } from "node:child_process";
 import { readFileSync } from "node:fs";
 import { get } from "node:http";
-import { createInterface } from "node:readline";
 import { after, test } from "node:test";
-import { CAUSET, REPOSITORY, input, launch, open, painted, report } from "./browser.mjs";
+import { REPOSITORY, input, launch, open, painted, report } from "./browser.mjs";
 import { attributes, order, span } from "./inputs.mjs";
+import { view } from "./servers.mjs";
 
 /** More than a page embeds. */
 const TRACES = 1500;
@@ -27,24 +26,8 @@ function request(trace) {
   return { resourceSpans };
 }
 
-/** @type {import("node:child_process").ChildProcess[]} */
-const servers = [];
 const browser = await launch();
-after(async () => {
-  await browser.close();
-  for (const server of servers) server.kill();
-});
-
-/** Starts a server, and returns its address. @param {string[]} words */
-async function view(...words) {
-  const server = spawn(CAUSET, ["view", ...words], { cwd: REPOSITORY, stdio: ["ignore", "ignore", "pipe"] });
-  servers.push(server);
-  for await (const line of createInterface({ input: server.stderr })) {
-    const [address] = line.match(/http:\/\/127\.0\.0\.1:\d+/) ?? [];
-    if (address) return address;
-  }
-  throw new Error("causet view did not start");
-}
+after(() => browser.close());
 
 /** Clicks, and waits for the next page. @param {import("playwright-core").Locator} control */
 async function follow(control) {

@@ -34,6 +34,8 @@ pub(super) struct Counters {
     pub backlog_bytes: AtomicU64,
     pub operations: AtomicU64,
     pub checked_operations: AtomicU64,
+    /// Those that wait for late spans. This also falls.
+    pub waiting_operations: AtomicU64,
     pub violations: AtomicU64,
     pub corrections: AtomicU64,
     pub findings: AtomicU64,

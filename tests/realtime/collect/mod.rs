@@ -3,6 +3,7 @@
 mod access;
 mod accounting;
 mod damage;
+mod incidents;
 mod indexes;
 mod integrations;
 mod live;

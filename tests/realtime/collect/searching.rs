@@ -3,7 +3,7 @@
 #![expect(clippy::disallowed_methods, reason = "simulated time needs an instant to start from")]
 
 use causet_collect::{CollectOptions, LiveTraces, Snapshot};
-use causet_report::outcome::RootCause;
+use causet_report::outcome::{IncidentEvent, IncidentNews, Report, RootCause};
 use causet_report::statistics::mixed;
 use causet_traces::store::{NewSpan, SpanLog, StoreBuilder};
 use std::time::{Duration, Instant};
@@ -26,11 +26,13 @@ struct Shop {
     stall: (u64, u64),
     /// `stock` has another instance id from then on.
     restart: u64,
+    /// Nothing is exported from then on.
+    end: u64,
     seed: u64,
 }
 
 const SHOP: Shop =
-    Shop { requests_per_second: 10, factor: |_| 1, phases: [0, 2000], stall: (0, 0), restart: u64::MAX, seed: 0 };
+    Shop { requests_per_second: 10, factor: |_| 1, phases: [0, 2000], stall: (0, 0), restart: u64::MAX, end: u64::MAX, seed: 0 };
 
 impl Shop {
     /// The spans of a service that ended in a period, and the errors that it logged.
@@ -67,24 +69,45 @@ impl Shop {
 
     /// The causes that are announced, with their times, and the last analysis. It is judged every `period`.
     fn run(&self, length: u64, period: u64) -> (Vec<(u64, RootCause)>, Snapshot) {
+        let (news, last) = self.follow(&CollectOptions::default(), length, period);
+        let causes = |(time, news): (u64, Report)| news.analysis.root_causes.into_iter().map(move |cause| (time, cause));
+        (news.into_iter().flat_map(causes).collect(), last)
+    }
+
+    /// What happens to incidents, if a level counts as normal after two minutes.
+    fn incidents(&self, length: u64) -> Vec<IncidentNews> {
+        let options = CollectOptions { lasting_after: Duration::from_secs(120), ..CollectOptions::default() };
+        self.follow(&options, length, BATCH).0.into_iter().flat_map(|(_, news)| news.incident_news).collect()
+    }
+
+    fn follow(&self, options: &CollectOptions, length: u64, period: u64) -> (Vec<(u64, Report)>, Snapshot) {
         let begin = Instant::now();
-        let mut live = LiveTraces::new(&CollectOptions::default(), begin);
-        let (mut exported, mut causes, mut last) = ([0; 2], Vec::new(), Snapshot::default());
+        let mut live = LiveTraces::new(options, begin);
+        let (mut exported, mut all_news, mut last) = ([0; 2], Vec::new(), Snapshot::default());
         for time in (500..=length).step_by(500) {
             let now = begin + Duration::from_millis(time);
             for service in [0, 1] {
                 let is_stalled = service == 1 && (self.stall.0..self.stall.1).contains(&time);
-                if time % BATCH == self.phases[service] && !is_stalled {
+                if time % BATCH == self.phases[service] && !is_stalled && time < self.end {
                     self.batch(service, std::mem::replace(&mut exported[service], time)..time, &mut live, now);
                 }
             }
             if let Some((snapshot, news)) = (time % period == 0).then(|| live.judge(now, false)).flatten() {
-                causes.extend(news.into_iter().flat_map(|news| news.analysis.root_causes).map(|cause| (time, cause)));
+                all_news.extend(news.map(|news| (time, news)));
                 last = snapshot;
             }
         }
-        (causes, last)
+        (all_news, last)
     }
+}
+
+fn events(incidents: &[IncidentNews]) -> Vec<IncidentEvent> {
+    incidents.iter().map(|news| news.event).collect()
+}
+
+/// The whole seconds since the start.
+fn second(ns: u64) -> u64 {
+    (ns - START_NS) / 1_000_000_000
 }
 
 fn services(causes: &[(u64, RootCause)]) -> Vec<&str> {
@@ -127,6 +150,37 @@ fn an_incident_is_announced_once_and_shown_for_as_long_as_it_lasts() {
     let over = Shop { factor: |start| if (20 * SECOND..40 * SECOND).contains(&start) { 10 } else { 1 }, ..lasting };
     let (causes, last) = over.run(140 * SECOND, 10 * SECOND);
     assert_eq!((services(&causes), &last.report.analysis.root_causes[..]), (vec!["stock"], &[][..]));
+}
+
+#[test]
+fn two_incidents_of_one_service_are_opened_and_resolved_each() {
+    let factor = |start| if matches!(start / SECOND, 30..45 | 100..190) { 10 } else { 1 };
+    let incidents = Shop { requests_per_second: 4, factor, ..SHOP }.incidents(250 * SECOND);
+    assert_eq!(events(&incidents), [IncidentEvent::Opened, IncidentEvent::Resolved].repeat(2));
+
+    let ids = Vec::from_iter(incidents.iter().map(|news| &news.incident.id));
+    assert!(ids[0] == ids[1] && ids[1] != ids[2] && ids[2] == ids[3], "{ids:?}");
+    let periods = [1, 3].map(|at| [incidents[at].incident.start_ns, incidents[at].incident.end_ns.unwrap()].map(second));
+    assert_eq!(periods, [[30, 44], [100, 189]]);
+}
+
+#[test]
+fn a_steady_level_becomes_the_normal_one_unless_requests_fail() {
+    let slower = Shop { requests_per_second: 4, factor: |start| if start < 30 * SECOND { 1 } else { 10 }, ..SHOP };
+    assert_eq!(events(&slower.incidents(260 * SECOND)), [IncidentEvent::Opened, IncidentEvent::Lasting]);
+
+    let failing = Shop { factor: |start| u64::from(start < 30 * SECOND), ..slower };
+    assert_eq!(events(&failing.incidents(260 * SECOND)), [IncidentEvent::Opened]);
+
+    let rising = Shop { factor: |start| 1 << ((start + 10 * SECOND) / (40 * SECOND)), ..slower };
+    assert_eq!(events(&rising.incidents(220 * SECOND)), [IncidentEvent::Opened]);
+}
+
+#[test]
+fn silence_resolves_no_incident() {
+    let factor = |start| u64::from(start < 30 * SECOND);
+    let shop = Shop { requests_per_second: 4, factor, end: 70 * SECOND, ..SHOP };
+    assert_eq!(events(&shop.incidents(800 * SECOND)), [IncidentEvent::Opened]);
 }
 
 #[test]

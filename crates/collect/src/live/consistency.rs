@@ -34,6 +34,8 @@ const ERRORS: usize = 20;
 const STEPS: u64 = 3_000_000;
 /// The spans of an earlier run that restore the state of keys.
 const MAX_RESUMED_SPANS: usize = 200_000;
+/// To count the waiting operations takes a pass over all that are kept.
+const COUNT_PERIOD: Duration = Duration::from_secs(1);
 /// The least time between two warnings about overflow.
 const WARNING_PERIOD: Duration = Duration::from_secs(60);
 
@@ -83,6 +85,9 @@ pub(super) struct Consistency {
     /// Whether something has overflowed since the last warning, and when that was.
     has_overflowed: bool,
     last_warning: Option<Instant>,
+    /// This check's part of the operations that wait for a verdict, and when they were counted.
+    waiting: u64,
+    last_count: Instant,
     stream: Stream,
     counters: Arc<Counters>,
     /// The errors that were reported.
@@ -152,6 +157,8 @@ impl Consistency {
             has_timed_out: false,
             has_overflowed: false,
             last_warning: None,
+            waiting: 0,
+            last_count: began,
             stream,
             counters: Arc::clone(counters),
             errors,
@@ -354,6 +361,7 @@ impl Consistency {
         Counters::add(&self.counters.overflows, counts.overflows);
         Counters::add(&self.counters.late_operations, counts.late);
         self.summary.counts.merge(&counts);
+        self.count_waiting(now, counts.accepted > 0);
         self.count_missing(self.settled_time(now));
         self.has_overflowed |= counts.overflows > 0;
 
@@ -380,6 +388,19 @@ impl Consistency {
         let reports: Vec<Report> = self.notices.drain(..).chain(events).filter_map(report).collect();
         reports.iter().for_each(|report| self.summary.add(report, self.gate.as_deref()));
         reports
+    }
+
+    fn count_waiting(&mut self, now: Instant, has_new: bool) {
+        let is_first = has_new && self.waiting == 0;
+        if !is_first && now < self.last_count + COUNT_PERIOD {
+            return;
+        }
+
+        let waiting = self.monitor.unsettled() + self.monitor.waiting(now - self.began);
+        Counters::add(&self.counters.waiting_operations, waiting);
+        self.counters.waiting_operations.fetch_sub(self.waiting, Ordering::Relaxed);
+        self.waiting = waiting;
+        self.last_count = now;
     }
 
     /// Counts the commands that should have arrived by now as unchecked.

@@ -212,18 +212,18 @@ impl Page {
     }
 
     fn checks(&self) -> Checks {
-        let Counters { spans, operations, checked_operations, unchecked_operations, .. } = &*self.counters;
+        let Counters { spans, waiting_operations, checked_operations, unchecked_operations, .. } = &*self.counters;
         let store = self.store_check.advance(spans.load(Ordering::Relaxed) > 0);
 
-        let [operations, checked, unchecked] =
-            [operations, checked_operations, unchecked_operations].map(|counter| counter.load(Ordering::Relaxed));
+        let [waiting, checked, unchecked] =
+            [waiting_operations, checked_operations, unchecked_operations].map(|counter| counter.load(Ordering::Relaxed));
         Checks {
             is_configured: self.has_checks,
             has_store: self.readiness.is_some(),
             store,
             verdicts: lock(&self.verdicts).shown(),
             checked,
-            waiting: operations.saturating_sub(checked + unchecked),
+            waiting,
             unchecked,
         }
     }

@@ -108,11 +108,15 @@ export class TraceView {
 
   /** @param {Trace | undefined} trace */
   open(trace) {
-    if (trace && trace !== this.waterfall?.trace) {
-      this.waterfall = new Waterfall(trace, this.data, this.link);
-      fill(this.stage, [this.waterfall.element, traceDiagram(trace, this.data, this.link, one(".spacetime[open]", this.stage) !== null)]);
-    }
+    if (trace && trace !== this.waterfall?.trace) this.draw(trace);
     this.refresh();
+  }
+
+  /** Shows a trace in its usual state, or none. @param {Trace | undefined} trace */
+  draw(trace) {
+    this.waterfall = trace && new Waterfall(trace, this.data, this.link);
+    const hasDiagram = one(".spacetime[open]", this.stage) !== null;
+    fill(this.stage, [this.waterfall?.element, trace && traceDiagram(trace, this.data, this.link, hasDiagram)]);
   }
 
   /** @returns {import("./address.js").State} */
@@ -130,9 +134,8 @@ export class TraceView {
 
     // The live page keeps the open trace when that has left its data.
     const trace = this.chosen === null ? traces[0] : [this.waterfall?.trace, ...traces].find((each) => each?.id === this.chosen);
-    this.waterfall = undefined;
-    if (!trace) fill(this.stage, []);
-    this.open(trace);
+    this.draw(trace);
+    this.refresh();
     this.waterfall?.restore(asked);
   }
 }

@@ -15,7 +15,6 @@ use causet_checkers::order::Sort;
 pub const SECONDS: usize = 120;
 /// Traces in the list that needs no script.
 const TRACES: usize = 20;
-const WAITING: &str = "waiting for traces";
 
 /// The policy for the header of a response.
 #[doc(hidden)]
@@ -45,15 +44,15 @@ pub struct Situation<'a> {
 pub fn content(report: &Report, situation: &Situation<'_>) -> String {
     let Situation { headline, caveats, incidents, one_in, endpoint, has_trace } = *situation;
     let caveats: String = caveats.iter().map(|text| format!("<p class=\"unknown\">{}</p>\n", prose(text))).collect();
+    let headline = if headline.is_empty() { "waiting for traces" } else { headline };
     if report.analysis.summary.is_none() && report.results.is_empty() && incidents.is_empty() {
-        return waiting(endpoint, &caveats);
+        return waiting(headline, &caveats, endpoint);
     }
 
-    let headline = Some(if headline.is_empty() { WAITING } else { headline });
     let links = Links { served: Some(has_trace) };
     let lead = caveats + &window(report, one_in) + &SearchForm::default().breakdowns();
     let traces = &latest(report, links);
-    main(report, &Setting { headline, lead: &lead, traces, incidents, links, ..Setting::default() })
+    main(report, &Setting { headline: Some(headline), lead: &lead, traces, incidents, links, ..Setting::default() })
 }
 
 /// Which traces the counts are about, and what they were compared with.
@@ -94,14 +93,15 @@ fn window(report: &Report, one_in: u64) -> String {
     )
 }
 
-fn waiting(endpoint: &str, caveats: &str) -> String {
+fn waiting(headline: &str, caveats: &str, endpoint: &str) -> String {
     // An address for all interfaces is none that a service can send to.
     let endpoint = endpoint.replace("//0.0.0.0:", "//localhost:").replace("//[::]:", "//localhost:");
     format!(
-        "<nav id=\"contents\" aria-label=\"sections\"></nav>\n<header id=\"top\">\n<h1 class=\"dim\">{WAITING}</h1>\n{caveats}\
+        "<nav id=\"contents\" aria-label=\"sections\"></nav>\n<header id=\"top\">\n<h1 class=\"dim\">{}</h1>\n{caveats}\
          <p>Start a service with <code>OTEL_EXPORTER_OTLP_ENDPOINT={}</code> and \
          <code>OTEL_EXPORTER_OTLP_PROTOCOL=http/protobuf</code>.</p>\n\
          <p><a href=\"/search\">Search</a> finds the traces that are already in the store.</p>\n</header>\n",
+        escape(headline),
         escape(&endpoint)
     )
 }
