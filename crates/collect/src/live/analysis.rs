@@ -86,7 +86,7 @@ impl Analyst {
 
         let mut seen = sightings(&report.analysis, data, &self.privacy);
         if self.reference.is_some() {
-            self.add_chronic(data, &mut seen);
+            self.add_chronic(data, tick, &mut seen);
         }
         for sighting in &seen {
             let Sighting { start_ns, end_ns, severity, suspect, .. } = sighting;
@@ -111,7 +111,7 @@ impl Analyst {
     }
 
     /// An incident that was there before the reference is a part of it.
-    fn add_chronic(&self, data: &Data, seen: &mut Vec<Sighting>) {
+    fn add_chronic(&self, data: &Data, tick: Tick, seen: &mut Vec<Sighting>) {
         if self.incidents.chronic().next().is_none() {
             return;
         }
@@ -119,7 +119,7 @@ impl Analyst {
 
         let found = sightings(&searched.analysis, data, &self.privacy);
         for incident in self.incidents.chronic() {
-            let is_of_it = |sighting: &&Sighting| incident.resembles(sighting, Likeness::SameService);
+            let is_of_it = |sighting: &&Sighting| incident.resembles(sighting, Likeness::SameService, tick);
             if !seen.iter().any(|known| is_of_it(&known)) {
                 seen.extend(found.iter().find(is_of_it).cloned());
             }

@@ -1,12 +1,12 @@
 //! Decides when a trace has arrived completely.
 //!
 //! Waiting `--max-delay` for every trace would hold each finding back by that long. A trace is *whole* if it has a root, no
-//! span lacks its parent, and no call lacks a child where calls of its kind have had one. A whole trace only waits as long as
+//! span lacks its parent, and no answered call lacks a child where calls of its kind have had one. A whole trace only waits as long as
 //! recent whole traces have still received spans, such as those of asynchronous work.
 
 use crate::hashes::{mix, text_hash};
 use causet_checkers::order::Sort;
-use causet_traces::calls::Peers;
+use causet_traces::calls::{Failures, Peers};
 use causet_traces::store::{SpanId, SpanKind, SpanStore, StoredSpan, Sym};
 use std::collections::{BTreeMap, BTreeSet};
 use std::time::{Duration, Instant};
@@ -63,7 +63,7 @@ impl Arrivals {
     /// Notes spans. Returns whether any belongs to a trace that is complete.
     pub(super) fn add(&mut self, spans: &SpanStore, now: Instant, is_doubtful: impl Fn(u128) -> bool) -> bool {
         self.begun.get_or_insert(now);
-        let peers = Peers::new(spans);
+        let (peers, failures) = (Peers::new(spans), Failures::new(spans));
         let (mut kinds, mut is_late) = (BTreeMap::new(), false);
         for span in spans.iter() {
             let trace = self.traces.entry(span.trace_id()).or_insert_with(|| Progress {
@@ -80,7 +80,8 @@ impl Arrivals {
                 trace.lateness = trace.lateness.max(now - trace.last);
             }
             let hash = |kind: &[Sym; 3]| kind.iter().fold(0, |hash, text| mix(hash ^ text_hash(spans.text(*text))));
-            let kind = kind_of_call(spans, span, &peers).map(|kind| *kinds.entry(kind).or_insert_with_key(hash));
+            let kind = kind_of_call(spans, span, &peers).filter(|_| !may_have_no_server(span, &failures));
+            let kind = kind.map(|kind| *kinds.entry(kind).or_insert_with_key(hash));
             trace.spans.push((span.id(), span.parent(), kind));
             (trace.last, trace.shape) = (now, None);
             is_late |= trace.complete.is_some();
@@ -126,6 +127,13 @@ impl Arrivals {
 fn kind_of_call(spans: &SpanStore, span: StoredSpan<'_>, peers: &Peers) -> Option<[Sym; 3]> {
     let peer = || peers.named(spans, span).unwrap_or_default();
     matches!(span.kind(), SpanKind::Client | SpanKind::Producer).then(|| [span.service(), span.name(), peer()])
+}
+
+/// Whether a call failed without a reply, or with one that a proxy gives for a dead server. If its trace waited for a child, the
+/// latest traces in the window would all be healthy, and an outage would seem to be over.
+fn may_have_no_server(call: StoredSpan<'_>, failures: &Failures) -> bool {
+    const BAD_GATEWAY: i64 = 502;
+    call.has_failed() && !failures.http_codes(call).any(|code| (100..BAD_GATEWAY).contains(&code))
 }
 
 /// The shape of a trace. Also learns which kinds of calls have children.

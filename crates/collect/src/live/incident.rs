@@ -35,6 +35,13 @@ pub(super) struct Tick {
     pub is_end: bool,
 }
 
+impl Tick {
+    /// A change that seems to begin before this time may only begin with the window. A true onset is seen much sooner.
+    fn edge_ns(self) -> u64 {
+        self.first_ns + self.last_ns.saturating_sub(self.first_ns) / 4
+    }
+}
+
 /// How well a sighting fits a known incident; the best comes first.
 #[derive(Clone, Copy, PartialEq, Eq)]
 pub(super) enum Likeness {
@@ -50,6 +57,7 @@ pub(super) struct Followed {
     suspected_since: Option<Instant>,
     /// The last analysis in which it was going on. A resumed incident begins with the first one.
     last_seen: Option<Tick>,
+    closed_at: Option<Instant>,
     /// When it ended, if the latest analysis that shows it says so.
     ended_ns: Option<u64>,
     /// Whether the normal traces from before it are at hand.
@@ -101,6 +109,7 @@ impl Followed {
             record,
             suspected_since: None,
             last_seen: None,
+            closed_at: None,
             ended_ns: None,
             has_reference: false,
             waiting: Vec::new(),
@@ -117,20 +126,31 @@ impl Followed {
         self.record.end_ns.is_some()
     }
 
-    pub(super) fn resembles(&self, sighting: &Sighting, likeness: Likeness) -> bool {
+    /// Whether a sighting is only another side of this open incident, such as a further operation.
+    pub(super) fn includes(&self, sighting: &Sighting, tick: Tick) -> bool {
+        self.is_announced()
+            && !self.is_closed()
+            && is_failure(&self.record.suspect) == is_failure(&sighting.suspect)
+            && self.resembles(sighting, Likeness::SameService, tick)
+    }
+
+    pub(super) fn resembles(&self, sighting: &Sighting, likeness: Likeness, tick: Tick) -> bool {
         let (ours, theirs) = (&self.record.suspect, &sighting.suspect);
         let is_same_service =
             ours.service == theirs.service && (!sighting.is_server || ours.instance == theirs.instance);
         let is_same_change = is_failure(ours) == is_failure(theirs) && ours.operation == theirs.operation;
-        let begins_later = sighting.start_ns.is_some_and(|start| start > self.record.start_ns.saturating_add(NEAR_NS));
 
         if let Some(end_ns) = self.record.end_ns {
             // Its traces are still in the window, or its new level goes on.
-            let is_past = sighting.is_over() || self.record.status == IncidentStatus::Lasting;
-            let has_begun_before = sighting.start_ns.is_none_or(|start| start < end_ns);
-            return likeness == Likeness::SameService && is_same_service && is_past && has_begun_before;
+            let is_past = match sighting.start_ns {
+                Some(start_ns) => start_ns < end_ns,
+                None => sighting.is_over() || self.record.status == IncidentStatus::Lasting,
+            };
+            return likeness == Likeness::SameService && is_same_service && is_past;
         }
 
+        let own_onset = self.record.start_ns.saturating_add(NEAR_NS);
+        let begins_later = sighting.start_ns.is_some_and(|start_ns| start_ns > own_onset.max(tick.edge_ns()));
         match likeness {
             Likeness::SameChange => is_same_service && is_same_change,
             Likeness::SameService => {
@@ -151,8 +171,11 @@ impl Followed {
         if let Some(since) = self.suspected_since {
             return self.confirm(sighting, tick, since);
         }
-        if sighting.is_over() {
-            self.ended_ns = sighting.end_ns;
+
+        // If its end keeps moving, the traces that it harms only arrive later than the others.
+        let has_gone_on = sighting.end_ns.zip(self.ended_ns).is_some_and(|(new, old)| new > old);
+        if sighting.is_over() && !has_gone_on {
+            self.ended_ns = self.ended_ns.max(sighting.end_ns);
             return self.miss(tick);
         }
 
@@ -174,7 +197,7 @@ impl Followed {
         if self.steady_for(sighting, tick.now) >= lasting_after
             && !fails_requests(&sighting.suspect, sighting.harm.as_ref())
         {
-            return Some(self.close(IncidentEvent::Lasting, tick.last_ns));
+            return Some(self.close(IncidentEvent::Lasting, tick.last_ns, tick.now));
         }
         None
     }
@@ -249,9 +272,9 @@ impl Followed {
         // Without normal traces, a slowdown can't be seen once its onset has left the window.
         let is_out_of_sight = !self.has_reference && self.record.is_start_known && self.ended_ns.is_none();
         if is_out_of_sight && !is_failure(&self.record.suspect) {
-            return Some(self.close(IncidentEvent::Lasting, tick.last_ns));
+            return Some(self.close(IncidentEvent::Lasting, tick.last_ns, tick.now));
         }
-        Some(self.close(IncidentEvent::Resolved, self.ended_ns.unwrap_or(last_seen.last_ns)))
+        Some(self.close(IncidentEvent::Resolved, self.ended_ns.unwrap_or(last_seen.last_ns), tick.now))
     }
 
     fn has_recovered(&self, tick: Tick) -> bool {
@@ -259,7 +282,8 @@ impl Followed {
             .is_some_and(|seen| tick.now >= seen.now + RECOVERY && tick.traces >= seen.traces + RECOVERY_TRACES)
     }
 
-    fn close(&mut self, event: IncidentEvent, end_ns: u64) -> IncidentEvent {
+    fn close(&mut self, event: IncidentEvent, end_ns: u64, now: Instant) -> IncidentEvent {
+        self.closed_at = Some(now);
         let is_lasting = event == IncidentEvent::Lasting;
         self.record.status = if is_lasting { IncidentStatus::Lasting } else { IncidentStatus::Resolved };
         self.record.end_ns = Some(end_ns.max(self.record.start_ns));
@@ -272,7 +296,7 @@ impl Followed {
         let Some(last_seen) = self.last_seen else { return true };
         match self.suspected_since {
             Some(_) => tick.now >= last_seen.now + CONFIRMATION / 2,
-            None => self.is_closed() && tick.oldest > last_seen.now,
+            None => self.closed_at.is_some_and(|closed_at| tick.oldest > closed_at.max(last_seen.now)),
         }
     }
 }

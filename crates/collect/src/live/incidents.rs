@@ -100,7 +100,7 @@ impl Incidents {
         for likeness in [Likeness::SameChange, Likeness::SameService, Likeness::SameTime] {
             left.retain(|sighting| {
                 let mut free = self.followed.iter().zip(&mut assigned).filter(|(_, taken)| taken.is_none());
-                let Some((_, place)) = free.find(|(incident, _)| incident.resembles(sighting, likeness)) else {
+                let Some((_, place)) = free.find(|(incident, _)| incident.resembles(sighting, likeness, tick)) else {
                     return true;
                 };
                 *place = Some(*sighting);
@@ -108,6 +108,7 @@ impl Incidents {
             });
         }
 
+        left.retain(|sighting| !self.followed.iter().any(|incident| incident.includes(sighting, tick)));
         for sighting in left.into_iter().take(MAX_FOLLOWED.saturating_sub(self.followed.len())) {
             self.followed.push(Followed::suspect(sighting, tick));
             assigned.push(Some(sighting));

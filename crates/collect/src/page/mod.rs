@@ -215,8 +215,8 @@ impl Page {
         let Counters { spans, waiting_operations, checked_operations, unchecked_operations, .. } = &*self.counters;
         let store = self.store_check.advance(spans.load(Ordering::Relaxed) > 0);
 
-        let [waiting, checked, unchecked] =
-            [waiting_operations, checked_operations, unchecked_operations].map(|counter| counter.load(Ordering::Relaxed));
+        let [waiting, checked, unchecked] = [waiting_operations, checked_operations, unchecked_operations]
+            .map(|counter| counter.load(Ordering::Relaxed));
         Checks {
             is_configured: self.has_checks,
             has_store: self.readiness.is_some(),
