@@ -31,8 +31,15 @@ struct Shop {
     seed: u64,
 }
 
-const SHOP: Shop =
-    Shop { requests_per_second: 10, factor: |_| 1, phases: [0, 2000], stall: (0, 0), restart: u64::MAX, end: u64::MAX, seed: 0 };
+const SHOP: Shop = Shop {
+    requests_per_second: 10,
+    factor: |_| 1,
+    phases: [0, 2000],
+    stall: (0, 0),
+    restart: u64::MAX,
+    end: u64::MAX,
+    seed: 0,
+};
 
 impl Shop {
     /// The spans of a service that ended in a period, and the errors that it logged.
@@ -70,7 +77,8 @@ impl Shop {
     /// The causes that are announced, with their times, and the last analysis. It is judged every `period`.
     fn run(&self, length: u64, period: u64) -> (Vec<(u64, RootCause)>, Snapshot) {
         let (news, last) = self.follow(&CollectOptions::default(), length, period);
-        let causes = |(time, news): (u64, Report)| news.analysis.root_causes.into_iter().map(move |cause| (time, cause));
+        let causes =
+            |(time, news): (u64, Report)| news.analysis.root_causes.into_iter().map(move |cause| (time, cause));
         (news.into_iter().flat_map(causes).collect(), last)
     }
 
@@ -160,7 +168,8 @@ fn two_incidents_of_one_service_are_opened_and_resolved_each() {
 
     let ids = Vec::from_iter(incidents.iter().map(|news| &news.incident.id));
     assert!(ids[0] == ids[1] && ids[1] != ids[2] && ids[2] == ids[3], "{ids:?}");
-    let periods = [1, 3].map(|at| [incidents[at].incident.start_ns, incidents[at].incident.end_ns.unwrap()].map(second));
+    let periods =
+        [1, 3].map(|at| [incidents[at].incident.start_ns, incidents[at].incident.end_ns.unwrap()].map(second));
     assert_eq!(periods, [[30, 44], [100, 189]]);
 }
 

@@ -74,7 +74,7 @@ impl Analyst {
     pub(super) fn log(&self, one_in: u64) -> IncidentLog {
         let shortened = |Range { start, end }: Range<u64>| end - (end - start).min(MAX_PERIOD_NS) / one_in.max(1)..end;
         let reference = self.reference.as_ref().map(|reference| shortened(reference.period.clone()));
-        IncidentLog { incidents: self.incidents.records(), reference }
+        IncidentLog { incidents: self.incidents.records(), reference, shows_values: self.privacy.shows_values() }
     }
 
     /// `tick` gets the times of the spans from the analysis.
@@ -86,11 +86,11 @@ impl Analyst {
 
         let mut seen = sightings(&report.analysis, data, &self.privacy);
         if self.reference.is_some() {
-            self.add_chronic(data, tick, &mut seen);
+            self.consult_search(data, tick, &mut seen);
         }
         for sighting in &seen {
-            let Sighting { start_ns, end_ns, severity, suspect, .. } = sighting;
-            log::debug!("at {}, sighted from {start_ns:?} to {end_ns:?}: {severity} {suspect:?}", tick.last_ns);
+            let Sighting { start_ns, end_ns, severity, shown, .. } = sighting;
+            log::debug!("at {}, sighted from {start_ns:?} to {end_ns:?}: {severity} {shown:?}", tick.last_ns);
         }
 
         let mut news = Report::new("collect");
@@ -110,14 +110,22 @@ impl Analyst {
         Some(Analyzed { report, news: (!is_empty).then_some(news) })
     }
 
-    /// An incident that was there before the reference is a part of it.
-    fn add_chronic(&self, data: &Data, tick: Tick, seen: &mut Vec<Sighting>) {
-        if self.incidents.chronic().next().is_none() {
+    /// Beside a reference, the search of the window still has two tasks. It must agree to a new suspect, and only it shows an incident
+    /// that was there before the reference.
+    fn consult_search(&self, data: &Data, tick: Tick, seen: &mut Vec<Sighting>) {
+        let is_new = |sighting: &Sighting| {
+            !self.incidents.open().any(|open| open.record.suspect.service == sighting.shown.service)
+                && !sighting.is_over()
+        };
+        if self.incidents.chronic().next().is_none() && !seen.iter().any(is_new) {
             return;
         }
         let Ok(searched) = causet_pipeline::analyze(data, &self.search, &self.context) else { return };
 
         let found = sightings(&searched.analysis, data, &self.privacy);
+        for sighting in seen.iter_mut().filter(|sighting| is_new(sighting)) {
+            sighting.needs_reference = !found.iter().any(|other| other.suspect.service == sighting.suspect.service);
+        }
         for incident in self.incidents.chronic() {
             let is_of_it = |sighting: &&Sighting| incident.resembles(sighting, Likeness::SameService, tick);
             if !seen.iter().any(|known| is_of_it(&known)) {

@@ -53,6 +53,8 @@ pub(super) enum Likeness {
 
 pub(super) struct Followed {
     pub record: LiveIncident,
+    /// That of the record, with its private values.
+    suspect: LiveSuspect,
     /// Since when, until it is confirmed. Nobody is told about it meanwhile.
     suspected_since: Option<Instant>,
     /// The last analysis in which it was going on. A resumed incident begins with the first one.
@@ -93,10 +95,10 @@ impl Followed {
             is_start_known: false,
             end_ns: None,
             severity: sighting.severity,
-            suspect: sighting.suspect.clone(),
+            suspect: sighting.shown.clone(),
             harm: None,
         };
-        Self { suspected_since: Some(tick.now), ..Self::of(record) }
+        Self { suspect: sighting.suspect.clone(), suspected_since: Some(tick.now), ..Self::of(record) }
     }
 
     /// One that an earlier run of the collector has not closed.
@@ -106,6 +108,7 @@ impl Followed {
 
     fn of(record: LiveIncident) -> Self {
         Self {
+            suspect: record.suspect.clone(),
             record,
             suspected_since: None,
             last_seen: None,
@@ -130,12 +133,12 @@ impl Followed {
     pub(super) fn includes(&self, sighting: &Sighting, tick: Tick) -> bool {
         self.is_announced()
             && !self.is_closed()
-            && is_failure(&self.record.suspect) == is_failure(&sighting.suspect)
+            && is_failure(&self.suspect) == is_failure(&sighting.suspect)
             && self.resembles(sighting, Likeness::SameService, tick)
     }
 
     pub(super) fn resembles(&self, sighting: &Sighting, likeness: Likeness, tick: Tick) -> bool {
-        let (ours, theirs) = (&self.record.suspect, &sighting.suspect);
+        let (ours, theirs) = (&self.suspect, &sighting.suspect);
         let is_same_service =
             ours.service == theirs.service && (!sighting.is_server || ours.instance == theirs.instance);
         let is_same_change = is_failure(ours) == is_failure(theirs) && ours.operation == theirs.operation;
@@ -144,7 +147,8 @@ impl Followed {
             // Its traces are still in the window, or its new level goes on.
             let is_past = match sighting.start_ns {
                 Some(start_ns) => start_ns < end_ns,
-                None => sighting.is_over() || self.record.status == IncidentStatus::Lasting,
+                None if sighting.is_over() => true,
+                None => self.record.status == IncidentStatus::Lasting && is_failure(ours) == is_failure(theirs),
             };
             return likeness == Likeness::SameService && is_same_service && is_past;
         }
@@ -160,8 +164,8 @@ impl Followed {
             Likeness::SameTime => {
                 let is_related = self.waiting.contains(&theirs.service) || sighting.waiting.contains(&ours.service);
                 let is_other_server = sighting.is_server && ours.service == theirs.service;
-                let has_ended = self.ended_ns.is_some() || sighting.is_over();
-                (!begins_later || is_related) && !is_other_server && !has_ended
+                let may_have_ended = self.ended_ns.is_some() || self.record.status == IncidentStatus::Interrupted;
+                (!begins_later || is_related) && !is_other_server && !may_have_ended && !sighting.is_over()
             }
         }
     }
@@ -183,15 +187,19 @@ impl Followed {
         if self.is_closed() {
             return None;
         }
+
+        let is_resumed = self.record.status == IncidentStatus::Interrupted;
+        let is_changed = self.yields_to(&sighting.suspect, tick.now);
+        if is_resumed || is_changed {
+            self.blame(sighting);
+        }
         self.note(sighting);
 
-        if self.record.status == IncidentStatus::Interrupted {
+        if is_resumed {
             self.record.status = IncidentStatus::Open;
-            self.record.suspect = sighting.suspect.clone();
             return Some(IncidentEvent::Opened);
         }
-        if self.yields_to(&sighting.suspect, tick.now) {
-            self.record.suspect = sighting.suspect.clone();
+        if is_changed {
             return Some(IncidentEvent::Changed);
         }
         if self.steady_for(sighting, tick.now) >= lasting_after
@@ -204,12 +212,13 @@ impl Followed {
 
     fn confirm(&mut self, sighting: &Sighting, tick: Tick, since: Instant) -> Option<IncidentEvent> {
         // What is over stays in the window, so that it proves nothing to see it again.
-        if sighting.is_over() && sighting.severity < Severity::High && !tick.is_end {
+        let is_past = sighting.is_over() && sighting.severity < Severity::High && !tick.is_end;
+        if is_past || sighting.needs_reference {
             return None;
         }
 
         self.last_seen = Some(tick);
-        self.record.suspect = sighting.suspect.clone();
+        self.blame(sighting);
         if let Some(start_ns) = sighting.start_ns {
             self.record.start_ns = start_ns;
             self.record.is_start_known = true;
@@ -226,9 +235,18 @@ impl Followed {
         Some(IncidentEvent::Opened)
     }
 
+    fn blame(&mut self, sighting: &Sighting) {
+        self.suspect = sighting.suspect.clone();
+        self.record.suspect = sighting.shown.clone();
+    }
+
     /// Updates what is not announced.
     fn note(&mut self, sighting: &Sighting) {
         self.ended_ns = sighting.end_ns;
+        if sighting.suspect.service != self.suspect.service {
+            return;
+        }
+
         self.waiting.clone_from(&sighting.waiting);
         self.record.severity = self.record.severity.max(sighting.severity);
 
@@ -240,7 +258,7 @@ impl Followed {
 
     fn yields_to(&mut self, suspect: &LiveSuspect, now: Instant) -> bool {
         // An outage is still one if its cause no longer shows.
-        if is_same_cause(&self.record.suspect, suspect) || suspect.reason.is_none() {
+        if is_same_cause(&self.suspect, suspect) || suspect.reason.is_none() {
             self.rival = None;
             return false;
         }
@@ -263,6 +281,8 @@ impl Followed {
 
     /// Notes an analysis in which it is not going on.
     pub(super) fn miss(&mut self, tick: Tick) -> Option<IncidentEvent> {
+        self.rival = None;
+
         // If it ended while the collector was down, that was before the first new trace.
         let last_seen = *self.last_seen.get_or_insert(Tick { last_ns: tick.first_ns, ..tick });
         if !self.is_announced() || self.is_closed() || !self.has_recovered(tick) {
@@ -271,7 +291,7 @@ impl Followed {
 
         // Without normal traces, a slowdown can't be seen once its onset has left the window.
         let is_out_of_sight = !self.has_reference && self.record.is_start_known && self.ended_ns.is_none();
-        if is_out_of_sight && !is_failure(&self.record.suspect) {
+        if is_out_of_sight && !fails_requests(&self.suspect, self.record.harm.as_ref()) {
             return Some(self.close(IncidentEvent::Lasting, tick.last_ns, tick.now));
         }
         Some(self.close(IncidentEvent::Resolved, self.ended_ns.unwrap_or(last_seen.last_ns), tick.now))

@@ -43,7 +43,7 @@ impl Incidents {
         records
     }
 
-    fn open(&self) -> impl Iterator<Item = &Followed> {
+    pub(super) fn open(&self) -> impl Iterator<Item = &Followed> {
         self.followed.iter().filter(|incident| incident.is_announced() && !incident.is_closed())
     }
 

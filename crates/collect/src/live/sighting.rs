@@ -3,7 +3,7 @@
 use causet_analyses::root_cause;
 use causet_pipeline::Data;
 use causet_report::outcome::{
-    Analysis, Evidence, Finding, HarmEffect, Incident, IncidentHarm, LiveSuspect, Report, RootCause, Severity,
+    Analysis, Evidence, HarmEffect, Incident, IncidentHarm, LiveSuspect, Report, RootCause, Severity,
 };
 use causet_traces::private::Privacy;
 
@@ -14,11 +14,15 @@ pub(super) struct Sighting {
     /// `None` if it is going on.
     pub end_ns: Option<u64>,
     pub severity: Severity,
-    /// This and the harm are without private values, because they outlive the spans that tell which those are.
+    /// As recorded. Stand-ins are numbered anew in each analysis, so only this can be compared.
     pub suspect: LiveSuspect,
+    /// This and the harm are without private values, because they outlive the spans that tell which those are.
+    pub shown: LiveSuspect,
     pub harm: Option<IncidentHarm>,
     /// Whether it is the fault of a server in a cluster. Unlike other instances, that keeps its name.
     pub is_server: bool,
+    /// Whether only the reference shows it. That is small and may be old, which is enough to follow an incident, but not to open one.
+    pub needs_reference: bool,
     /// The services that suffer from it.
     pub waiting: Vec<String>,
     /// The number that has changed.
@@ -46,11 +50,7 @@ pub(super) fn sightings(analysis: &Analysis, data: &Data, privacy: &Privacy) -> 
 
     let mut found: Vec<Sighting> = Vec::new();
     for (incident, shown) in analysis.incidents.iter().zip(&concealed.incidents) {
-        let sighting = match analysis.cause_of(incident).zip(concealed.cause_of(shown)) {
-            Some((cause, shown_cause)) => Some(of_cause(analysis, cause, shown_cause, shown)),
-            None => of_outage(analysis, incident, shown),
-        };
-        let Some(sighting) = sighting else { continue };
+        let Some(sighting) = Sighting::of((analysis, incident), (&concealed, shown)) else { continue };
 
         // A search that is repeated every second finds each hiccup of a machine, so a slowdown must also matter to requests.
         let is_minor = sighting.severity == Severity::Low && !is_failure(&sighting.suspect) && !sighting.is_server;
@@ -74,49 +74,45 @@ fn concealed(analysis: &Analysis, data: &Data, privacy: &Privacy) -> Analysis {
     report.analysis
 }
 
-fn of_cause(analysis: &Analysis, cause: &RootCause, shown_cause: &RootCause, shown: &Incident) -> Sighting {
-    let suspect = LiveSuspect {
-        service: shown_cause.service.clone(),
-        operation: shown_cause.operation.clone(),
-        instance: shown_cause.instance.clone(),
-        fault: shown_cause.fault.clone().unwrap_or_default(),
-        reason: Some(shown_cause.reason.clone()),
+/// The cause of an incident, or else the service that is out.
+fn suspect(analysis: &Analysis, incident: &Incident) -> Option<LiveSuspect> {
+    let Some(cause) = analysis.cause_of(incident) else {
+        let (service, fault) = (incident.harm.as_ref()?.service.clone(), "unavailable".to_owned());
+        return Some(LiveSuspect { service, operation: None, instance: None, fault, reason: None });
     };
-    let severity = root_cause::finding_of(analysis, cause).map_or(Severity::Medium, |finding| finding.severity);
-
-    // A count of spans follows the traffic.
-    let level = cause.evidence.first().filter(|number| number.unit != "spans").cloned();
-    Sighting {
-        is_server: analysis.fault_of(cause).is_some(),
-        level,
-        cause: Some(cause.clone()),
-        ..Sighting::new(shown, suspect, severity)
-    }
-}
-
-fn of_outage(analysis: &Analysis, incident: &Incident, shown: &Incident) -> Option<Sighting> {
-    let is_its_own = |finding: &&Finding| incident.symptoms.findings.contains(&finding.fingerprint);
-    let severity = analysis.outages().find(is_its_own)?.severity;
-
-    let service = shown.harm.as_ref()?.service.clone();
-    let suspect =
-        LiveSuspect { service, operation: None, instance: None, fault: "unavailable".to_owned(), reason: None };
-    Some(Sighting::new(shown, suspect, severity))
+    Some(LiveSuspect {
+        service: cause.service.clone(),
+        operation: cause.operation.clone(),
+        instance: cause.instance.clone(),
+        fault: cause.fault.clone().unwrap_or_default(),
+        reason: Some(cause.reason.clone()),
+    })
 }
 
 impl Sighting {
-    fn new(incident: &Incident, suspect: LiveSuspect, severity: Severity) -> Self {
-        Self {
+    /// Takes an incident of an analysis, and the same without private values.
+    fn of((analysis, incident): (&Analysis, &Incident), (concealed, shown): (&Analysis, &Incident)) -> Option<Self> {
+        let cause = analysis.cause_of(incident);
+        let finding = match cause {
+            Some(cause) => root_cause::finding_of(analysis, cause),
+            None => analysis.outages().find(|outage| incident.symptoms.findings.contains(&outage.fingerprint)),
+        };
+
+        // A count of spans follows the traffic.
+        let level = cause.and_then(|cause| cause.evidence.first()).filter(|number| number.unit != "spans");
+        Some(Self {
             start_ns: incident.start_ns,
             end_ns: incident.end_ns,
-            severity,
-            suspect,
-            harm: incident.harm.clone(),
-            is_server: false,
+            severity: finding.map_or(Severity::Medium, |finding| finding.severity),
+            suspect: suspect(analysis, incident)?,
+            shown: suspect(concealed, shown)?,
+            harm: shown.harm.clone(),
+            is_server: cause.is_some_and(|cause| analysis.fault_of(cause).is_some()),
+            needs_reference: false,
             waiting: incident.symptoms.services.clone(),
-            level: None,
-            cause: None,
-        }
+            level: level.cloned(),
+            cause: cause.cloned(),
+        })
     }
 
     pub(super) fn is_over(&self) -> bool {

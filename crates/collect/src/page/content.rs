@@ -32,7 +32,7 @@ impl Drawn {
         privacy: &Privacy,
     ) -> Arc<str> {
         let data = Arc::downgrade(&snapshot.data);
-        if !data.ptr_eq(&self.data) || checks != self.checks {
+        if !data.ptr_eq(&self.data) || !checks.is_like(&self.checks) {
             *self = Self { data, checks, content: None };
         }
         let draw = || draw(snapshot, &self.checks, endpoint, &privacy.for_another_report()).into();

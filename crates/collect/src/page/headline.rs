@@ -10,7 +10,7 @@ use causet_traces::private::Privacy;
 const MAX_NAMED: usize = 3;
 
 /// What the checks of operations have done so far.
-#[derive(Clone, Default, PartialEq)]
+#[derive(Default)]
 pub(super) struct Checks {
     pub is_configured: bool,
     pub has_store: bool,
@@ -31,6 +31,12 @@ pub(super) struct Caveat {
 }
 
 impl Checks {
+    /// Whether the page would say the same, apart from numbers that change all the time.
+    pub(super) fn is_like(&self, other: &Self) -> bool {
+        let outline = |checks: &Self| (checks.store, checks.waiting > 0, checks.unchecked > 0);
+        self.verdicts == other.verdicts && outline(self) == outline(other)
+    }
+
     /// `window` is the analysis of the latest traces.
     pub(super) fn caveats(&self, window: &Report) -> Vec<Caveat> {
         let by_hand = if self.has_store {
@@ -47,11 +53,13 @@ impl Checks {
         }
         match self.store {
             Progress::Checking => add("still checking the store".to_owned(), "the result will appear here"),
-            Progress::Failed => add("the store could not be checked".to_owned(), "`causet check STORE` says why"),
+            Progress::Undecided => add("no verdict on the store".to_owned(), "`causet check STORE` says why"),
             Progress::Checked => {}
         }
         if self.unchecked > 0 {
             add(format!("{} not checked", counted(self.unchecked, "operation")), by_hand);
+        } else if self.verdicts.has_gaps {
+            add("some operations have no verdict".to_owned(), by_hand);
         }
         if self.waiting > 0 {
             let checked = match self.checked {

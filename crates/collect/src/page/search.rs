@@ -1,7 +1,7 @@
 //! The pages that search a whole input. The collector and `causet view` serve the same ones, after their checks of access.
 
 use super::response::{html, text};
-use super::verdicts::by_key;
+use super::verdicts::{by_key, is_decided};
 use crate::receive::protocol::Body;
 use causet_checkers::budget::Stop;
 use causet_checkers::verdict::CauseKind;
@@ -151,7 +151,7 @@ impl SearchPages {
         !self.checks.is_empty() && !self.inputs.paths.is_empty()
     }
 
-    /// The results of the configured checks by key, and their errors.
+    /// The results of the configured checks by key, with their errors and the limit that has ended one.
     pub(super) fn check_store(&self, until: Option<Moment>) -> Report {
         let explorer = self.explorer();
         let mut all = Report::new("check");
@@ -160,6 +160,7 @@ impl SearchPages {
             let mut report = check_each(&explorer.inputs, &options, &explorer.context, |_| {});
             all.results.extend(report.results.iter().flat_map(by_key));
             all.errors.append(&mut report.errors);
+            all.cause = all.cause.or(report.cause);
         }
         explorer.context.privacy().conceal(&mut all);
         all
@@ -291,9 +292,12 @@ fn analysis(explorer: &Explorer, pages: &SearchPages, parameters: &Parameters) -
 
 /// Adds the violations in the period of a filter. Its conditions don't apply: a selection has only a part of each history.
 fn add_verdicts(explorer: &Explorer, pages: &SearchPages, filter: &Filter, report: &mut Report) -> Operations {
-    let mut warnings = Vec::new();
+    let (mut operations, mut warnings) = (Operations::Valid, Vec::new());
     for options in pages.checks_within(filter.since, filter.until) {
         let mut checked = explorer.check(&options);
+        if !is_decided(&checked) {
+            operations = Operations::Undecided;
+        }
         let undecided = checked.results.iter().filter(|result| result.answer == Answer::Unknown);
         warnings.extend(undecided.map(|result| format!("{} is undecided; `causet check` says why", result.property)));
         warnings.extend(checked.errors.iter().map(ToString::to_string));
@@ -305,7 +309,6 @@ fn add_verdicts(explorer: &Explorer, pages: &SearchPages, filter: &Filter, repor
         }
     }
 
-    let operations = if warnings.is_empty() { Operations::Valid } else { Operations::Undecided };
     if !filter.conditions.is_empty() && !report.results.is_empty() {
         warnings.push("the verdict is about all operations of the period, also those that the search omits".to_owned());
     }

@@ -3,10 +3,9 @@
 //! The store is checked only while the page is open, so a collector that nobody looks at does no such work.
 
 use super::search::SearchPages;
-use super::verdicts::Verdicts;
+use super::verdicts::{Verdicts, is_decided};
 use super::{lock, now_ns};
 use causet_pipeline::Moment;
-use causet_report::outcome::Answer;
 use std::sync::{Arc, Mutex, mpsc};
 use std::time::Duration;
 
@@ -19,15 +18,15 @@ pub(super) enum Progress {
     #[default]
     Checking,
     Checked,
-    Failed,
+    /// The check has no verdict on some of them.
+    Undecided,
 }
 
 #[derive(Default)]
 struct State {
     progress: Progress,
     is_running: bool,
-    /// The time up to which the last check has judged.
-    until_ns: Option<u64>,
+    has_run: bool,
     /// Whether its verdict was unknown while spans might still have arrived.
     is_premature: bool,
 }
@@ -56,7 +55,7 @@ impl StoreCheck {
 
         let mut state = lock(&self.state);
         let settled_ns = now_ns().saturating_sub(self.delay_ns);
-        let is_first = state.until_ns.is_none();
+        let is_first = !state.has_run;
         if state.is_running || !is_first && !self.can_settle(&state, settled_ns) {
             return state.progress;
         }
@@ -67,10 +66,13 @@ impl StoreCheck {
         let until_ns = if is_first { has_new_spans.then_some(self.began_ns) } else { Some(settled_ns) };
         let (done, is_done) = mpsc::channel();
         let check = Arc::clone(self);
-        let _ = std::thread::Builder::new().stack_size(16 << 20).spawn(move || {
+        let started = std::thread::Builder::new().stack_size(16 << 20).spawn(move || {
             check.run(until_ns);
             let _ = done.send(());
         });
+        if started.is_err() {
+            lock(&self.state).is_running = false;
+        }
         if is_first {
             let _ = is_done.recv_timeout(PATIENCE);
         }
@@ -79,8 +81,7 @@ impl StoreCheck {
 
     /// Whether the spans that an unknown verdict has waited for must have arrived by now.
     fn can_settle(&self, state: &State, settled_ns: u64) -> bool {
-        let of_live_check = lock(&self.verdicts).last_live_unknown_ns().filter(|time| Some(*time) > state.until_ns);
-        let unknown_since = state.is_premature.then_some(self.began_ns).max(of_live_check);
+        let unknown_since = state.is_premature.then_some(self.began_ns).or(lock(&self.verdicts).doubted_since_ns());
         unknown_since.is_some_and(|since| since.saturating_add(self.delay_ns) <= settled_ns)
     }
 
@@ -89,9 +90,10 @@ impl StoreCheck {
         let report = self.store.check_store(until_ns.map(Moment::At));
         let until_ns = until_ns.unwrap_or(self.began_ns);
 
-        let is_premature = is_early && report.results.iter().any(|result| result.answer == Answer::Unknown);
-        let progress = if report.errors.is_empty() { Progress::Checked } else { Progress::Failed };
-        lock(&self.verdicts).keep_stored(report.results, until_ns);
-        *lock(&self.state) = State { progress, is_running: false, until_ns: Some(until_ns), is_premature };
+        let progress = if is_decided(&report) { Progress::Checked } else { Progress::Undecided };
+        lock(&self.verdicts).keep_stored(report, until_ns);
+
+        let is_premature = is_early && progress == Progress::Undecided;
+        *lock(&self.state) = State { progress, is_running: false, has_run: true, is_premature };
     }
 }

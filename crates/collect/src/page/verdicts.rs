@@ -6,6 +6,7 @@ use causet_checkers::order::Sort;
 use causet_report::outcome::{Answer, CheckResult, Report, fingerprint};
 use std::cmp::Reverse;
 use std::collections::BTreeSet;
+use std::ops::RangeInclusive;
 
 /// The verdicts that are shown.
 const MAX_SHOWN: usize = 20;
@@ -31,8 +32,12 @@ struct Found {
 #[derive(Default)]
 pub(crate) struct Verdicts {
     live: Found,
-    /// No late span withdraws a violation among these.
+    /// Those of the last check of the store.
     stored: Found,
+    /// When the live check has cast doubts that a check of the store can settle: the first and the last time.
+    doubts: Option<RangeInclusive<u64>>,
+    /// Whether the live check has said that it skips something, or can't decide it.
+    has_gaps: bool,
     /// The latest summary of violations that began together.
     summary: Option<String>,
 }
@@ -42,7 +47,18 @@ pub(crate) struct Verdicts {
 pub(super) struct ShownVerdicts {
     pub latest: Vec<Verdict>,
     pub violations: u64,
+    pub has_gaps: bool,
     pub summary: Option<String>,
+}
+
+/// Whether a check has a verdict on all operations that it has found.
+pub(super) fn is_decided(report: &Report) -> bool {
+    let is_open = |result: &CheckResult| match result.answer {
+        Answer::Holds | Answer::Violated => false,
+        Answer::Empty => result.operations > 0,
+        _ => true,
+    };
+    report.errors.is_empty() && report.cause.is_none() && !report.results.iter().any(is_open)
 }
 
 /// A result for each key of one, with the fingerprint that the page knows it by.
@@ -90,18 +106,30 @@ impl Verdicts {
         if let Some(latest) = causet_render::announced_summaries(report).last() {
             self.summary = Some(latest.to_owned());
         }
+        self.has_gaps |= !report.errors.is_empty();
+
         for result in report.results.iter().flat_map(by_key) {
+            let corrects_store = result.answer == Answer::Holds && self.stored.violated.contains(&result.fingerprint);
+            if result.answer == Answer::Unknown || corrects_store {
+                self.doubts = Some(self.doubted_since_ns().unwrap_or(now_ns)..=now_ns);
+            }
             self.stored.drop_unknown(|verdict| verdict.result.fingerprint == result.fingerprint);
             self.live.keep(Verdict { time_ns: now_ns, result });
         }
     }
 
     /// Keeps the results, by key, of a check of the store up to a time. It settles all that was unknown until then.
-    pub(super) fn keep_stored(&mut self, results: Vec<CheckResult>, until_ns: u64) {
-        self.stored.drop_unknown(|_| true);
+    pub(super) fn keep_stored(&mut self, report: Report, until_ns: u64) {
         self.live.drop_unknown(|verdict| verdict.time_ns <= until_ns);
+        let later = self.doubts.take().filter(|doubts| *doubts.end() > until_ns);
+        self.doubts = later.map(|doubts| until_ns.max(*doubts.start())..=*doubts.end());
 
-        for result in results {
+        // A check without a verdict withdraws no violation.
+        if is_decided(&report) {
+            self.stored = Found::default();
+        }
+        self.stored.drop_unknown(|_| true);
+        for result in report.results {
             if result.answer != Answer::Violated && self.stored.violated.contains(&result.fingerprint) {
                 continue;
             }
@@ -111,9 +139,8 @@ impl Verdicts {
         }
     }
 
-    /// When the live check has last left a key undecided.
-    pub(super) fn last_live_unknown_ns(&self) -> Option<u64> {
-        self.live.latest.iter().find(|verdict| verdict.result.answer == Answer::Unknown).map(|verdict| verdict.time_ns)
+    pub(super) fn doubted_since_ns(&self) -> Option<u64> {
+        self.doubts.as_ref().map(|doubts| *doubts.start())
     }
 
     pub(super) fn shown(&self) -> ShownVerdicts {
@@ -126,6 +153,6 @@ impl Verdicts {
 
         let only_stored = self.stored.violated.iter().filter(|known| !self.live.violated.contains(*known));
         let violations = (self.live.violated.len() + only_stored.count()) as u64;
-        ShownVerdicts { latest, violations, summary: self.summary.clone() }
+        ShownVerdicts { latest, violations, has_gaps: self.has_gaps, summary: self.summary.clone() }
     }
 }

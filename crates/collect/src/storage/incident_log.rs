@@ -3,7 +3,8 @@
 use super::inventory::Temporary;
 use causet_formats::durable::open_regular;
 use causet_pipeline::{Context, Filter, Inputs, Moment, Scale, read_selected};
-use causet_report::outcome::LiveIncident;
+use causet_report::outcome::{LiveIncident, LiveSuspect};
+use causet_traces::private::Privacy;
 use causet_traces::store::SpanStore;
 use serde::{Deserialize, Serialize};
 use std::io::{self, BufReader};
@@ -18,6 +19,8 @@ pub(crate) struct IncidentLog {
     pub incidents: Vec<LiveIncident>,
     /// The period of the normal traces that the open incidents are compared with. The store has those traces.
     pub reference: Option<Range<u64>>,
+    /// Whether the incidents have private values, because of `--show-values`.
+    pub shows_values: bool,
 }
 
 /// What a collector takes over from the last one.
@@ -39,7 +42,7 @@ impl EarlierIncidents {
     pub(crate) fn read(folder: &Path, context: &Context) -> Self {
         let path = folder.join(FILE);
         let Some(file) = open_regular(&path) else { return Self::default() };
-        let log: IncidentLog = match serde_json::from_reader(BufReader::new(file)) {
+        let mut log: IncidentLog = match serde_json::from_reader(BufReader::new(file)) {
             Ok(log) => log,
             Err(error) => {
                 context.warn(&format!("{}: {error}; starting without the earlier incidents", path.display()));
@@ -47,10 +50,24 @@ impl EarlierIncidents {
             }
         };
 
+        if log.shows_values && !context.privacy().shows_values() {
+            log.incidents.iter_mut().for_each(|incident| remove_values(incident, context.privacy()));
+        }
+
         let is_open = log.incidents.iter().any(|incident| incident.end_ns.is_none());
         let normal = log.reference.as_ref().filter(|_| is_open).map_or_default(|period| traces_in(folder, period));
         Self { log, normal }
     }
+}
+
+/// Without their spans, nothing tells which parts of its texts are private.
+fn remove_values(incident: &mut LiveIncident, privacy: &Privacy) {
+    let LiveSuspect { service, operation, instance, reason, .. } = &mut incident.suspect;
+    *service = privacy.message(service);
+    *operation = None;
+    *instance = None;
+    *reason = Some("omitted, because it was recorded with `--show-values`".to_owned());
+    incident.harm = None;
 }
 
 fn traces_in(folder: &Path, period: &Range<u64>) -> SpanStore {
