@@ -67,6 +67,9 @@ doubts! {
     SplitTransactions = "split-transactions",
         "The level is defined for single operations, so it does not see whether a transaction is atomic.",
         answer: "name a level for transactions, such as `transactional-causal` or `serializable`";
+    RepeatedInsert = "repeated-insert",
+        "A row was inserted while it existed, which is valid only if an insert overwrites.",
+        answer: "if an insert overwrites, record it as the step `w`; otherwise the store is at fault";
     HiddenAnomalies = "hidden-anomalies",
         "The search behind an accepted anomaly has stopped, so that anomaly may hide another.",
         answer: "record shorter histories, or let `fail-on = \"violated\"` in the [[check]] accept that";

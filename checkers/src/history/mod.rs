@@ -29,7 +29,7 @@ pub use operation::{OPEN, Operation, Status};
 pub use recording::{Crossing, Loss, Period, Placement, Recording};
 pub(crate) use selection::Selected;
 pub(crate) use steps::{
-    Action, LIST, NIL, Step, Steps, commit_version, parts, predicate_read, step_name, steps, without_commit,
+    Action, LIST, NIL, Step, Steps, commit_version, is_insert, parts, predicate_read, step_name, steps, without_commit,
 };
 pub(crate) use ties::LineOrder;
 pub use value::{Float, Value};

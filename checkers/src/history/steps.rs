@@ -63,6 +63,8 @@ pub(crate) struct Steps {
     pub(crate) lists: PackedLists<u32>,
     /// Whether a transaction ends with its [`commit_version`].
     pub(crate) has_commit_versions: bool,
+    /// Whether a step is an `insert`, which these numbers don't tell from a write.
+    pub(crate) has_inserts: bool,
     /// Whether these steps stand for predicate reads and initial rows.
     pub(crate) is_lowered: bool,
 }
@@ -110,8 +112,9 @@ impl Steps {
     /// The steps of another history, whose operations have these `rows`. It has only their keys, and its lists have only the
     /// elements that `keeps` accepts for a key.
     pub(crate) fn select<'s>(&self, rows: impl Iterator<Item = &'s [Step]>, keeps: impl Fn(u32, u32) -> bool) -> Self {
-        let Self { has_commit_versions, is_lowered, .. } = *self;
-        let mut part = Self { values: self.values.clone(), has_commit_versions, is_lowered, ..Self::default() };
+        let Self { has_commit_versions, has_inserts, is_lowered, .. } = *self;
+        let mut part =
+            Self { values: self.values.clone(), has_commit_versions, has_inserts, is_lowered, ..Self::default() };
         let mut keys = HashMap::with_hasher(HASHER);
 
         for row in rows {
@@ -191,6 +194,11 @@ pub(crate) fn predicate_read(step: &Value) -> Option<(&Value, &Value)> {
     (step_name(name) == Some("rp") && rest.len() < 2).then(|| (predicate, rest.first().unwrap_or(&Value::Nil)))
 }
 
+#[inline]
+pub(crate) fn is_insert(step: &Value) -> bool {
+    step.as_list().and_then(|step| step_name(step.first()?)) == Some("insert")
+}
+
 /// The action, key and value of a step.
 #[inline]
 pub(crate) fn parts(step: &Value) -> Option<(Action, &Value, &Value)> {
@@ -238,6 +246,7 @@ impl StepsBuilder {
         self.made.rows[index] = OTHER;
         let Some(steps) = steps(operation) else { return };
         self.made.has_commit_versions |= commit_version(operation).is_some();
+        self.made.has_inserts |= steps.iter().any(is_insert);
         let space = number(&mut self.spaces, &operation.key);
         for step in steps {
             let Some((action, name, value)) = parts(step) else { return self.made.all.truncate(start) };

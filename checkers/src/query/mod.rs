@@ -20,6 +20,7 @@ mod first_reads;
 mod happens_before;
 mod infer;
 mod initial;
+mod inserts;
 mod lattice;
 mod left_over;
 pub mod names;

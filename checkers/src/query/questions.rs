@@ -1,8 +1,10 @@
-//! The open questions beside a verdict `holds`: the history could not have violated the property, whatever the system did.
+//! The open questions beside a verdict `holds`: the history could not have violated the property, whatever the system did, or it
+//! holds only by a guess.
 
 use super::warnings::Caveat;
 use super::{Prepared, transactions};
 use crate::doubt::Doubt;
+use crate::explain::brief;
 use crate::history::{Action, OPEN, Operation, Status, Value};
 use crate::properties::{self, PropertyEntry, TimeUse};
 use crate::vocabulary::is_unset;
@@ -15,6 +17,11 @@ impl Prepared<'_> {
         let property = properties::find(property)?;
         if let Some(reason) = self.untested().filter(|_| property.needs_results()) {
             return Some(Doubt::NothingTested.says(format!("{reason}, so nothing was tested")));
+        }
+
+        if let Some(row) = self.row_inserted_twice().filter(|_| property.needs_results()) {
+            let text = format!("the row {} is inserted while it exists, and no delete explains that", brief(row));
+            return Some(Doubt::RepeatedInsert.says(text));
         }
 
         // Availability only counts responses.

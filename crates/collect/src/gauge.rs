@@ -13,9 +13,13 @@ const MAX_LABELED: usize = 20;
 const OTHERS: &str = "other";
 const MAX_LABEL_CHARS: usize = 200;
 
-/// In the Prometheus text format. A series exists only while it has an incident.
+/// In the Prometheus text format. A series exists only while it has an incident. A restart is no recovery, so an interrupted one counts.
 pub(crate) fn open_incidents(incidents: &[LiveIncident]) -> String {
-    let mut open = Vec::from_iter(incidents.iter().filter(|incident| incident.status == IncidentStatus::Open));
+    let mut open = Vec::from_iter(
+        incidents
+            .iter()
+            .filter(|incident| matches!(incident.status, IncidentStatus::Open | IncidentStatus::Interrupted)),
+    );
     open.order_by_key(|incident| (Reverse(incident.severity), incident.start_ns));
 
     let mut series: BTreeMap<[String; 3], u64> = BTreeMap::new();
@@ -55,7 +59,7 @@ mod tests {
     fn only_open_incidents_count_and_names_stay_labels() {
         let statuses = [IncidentStatus::Open, IncidentStatus::Interrupted, IncidentStatus::Resolved];
         let incidents = statuses.map(|status| incident("a\"} 9\n\\", Severity::High, status));
-        let expected = r#"causet_open_incidents{service="a\"} 9\n\\",fault="error",severity="high"} 1"#;
+        let expected = r#"causet_open_incidents{service="a\"} 9\n\\",fault="error",severity="high"} 2"#;
         assert_eq!(series(&incidents), [expected]);
     }
 

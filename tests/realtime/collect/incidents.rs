@@ -33,14 +33,19 @@ impl Traffic {
         self.sent += requests;
     }
 
-    fn until_the_gauge_shows_it(&mut self, collector: &Collector) {
-        until("the gauge has the incident", || {
+    fn until_it_is_open(&mut self, collector: &Collector) {
+        until("the incident is open", || {
             self.send(collector, 10);
             std::thread::sleep(Duration::from_millis(300));
-            let metrics = collector.get("/metrics", "").1;
-            metrics.contains("\ncauset_open_incidents{service=\"cart\",fault=\"cpu\",severity=")
+            collector.get("/", "host: localhost\r\n").1.contains("1 open incident: cart")
         });
+        assert_gauge(collector);
     }
+}
+
+fn assert_gauge(collector: &Collector) {
+    let metrics = collector.get("/metrics", "").1;
+    assert!(metrics.contains("\ncauset_open_incidents{service=\"cart\",fault=\"cpu\",severity="), "{metrics}");
 }
 
 fn start(store: &Desk, report: &str) -> Collector {
@@ -60,7 +65,7 @@ fn an_incident_is_open_again_after_a_restart_with_its_id_and_its_start() {
     let (store, mut traffic) = (Desk::vacant("store"), Traffic { sent: 0 });
     let collector = start(&store, "ndjson");
     traffic.send(&collector, FIRST_SLOW + 50);
-    traffic.until_the_gauge_shows_it(&collector);
+    traffic.until_it_is_open(&collector);
 
     let lines: Vec<Value> = output(collector).lines().map(|line| serde_json::from_str(line).unwrap()).collect();
     let incidents = Vec::from_iter(lines.iter().filter(|line| line["type"] == "incident"));
@@ -70,9 +75,10 @@ fn an_incident_is_open_again_after_a_restart_with_its_id_and_its_start() {
 
     // All that this run receives is slow.
     let collector = start(&store, "text");
-    assert!(collector.get("/", "host: localhost\r\n").1.contains("1 unconfirmed incident: cart"));
-    traffic.until_the_gauge_shows_it(&collector);
-    assert!(collector.get("/", "host: localhost\r\n").1.contains("1 open incident: cart"));
+    let page = collector.get("/", "host: localhost\r\n").1;
+    assert!(page.contains("1 unconfirmed incident: cart") && !page.contains("nothing to check"));
+    assert_gauge(&collector);
+    traffic.until_it_is_open(&collector);
 
     let (text, id) = (output(collector), opened["id"].as_str().unwrap());
     let line = text.lines().find(|line| line.starts_with("opened")).unwrap();

@@ -127,7 +127,7 @@ impl Analyst {
             sighting.needs_reference = !found.iter().any(|other| other.suspect.service == sighting.suspect.service);
         }
         for incident in self.incidents.chronic() {
-            let is_of_it = |sighting: &&Sighting| incident.resembles(sighting, Likeness::SameService, tick);
+            let is_of_it = |sighting: &&Sighting| incident.resembles(sighting, Likeness::Service, tick);
             if !seen.iter().any(|known| is_of_it(&known)) {
                 seen.extend(found.iter().find(is_of_it).cloned());
             }

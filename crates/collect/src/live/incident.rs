@@ -42,13 +42,13 @@ impl Tick {
     }
 }
 
-/// How well a sighting fits a known incident; the best comes first.
+/// What a sighting has in common with a known incident; the best match comes first.
 #[derive(Clone, Copy, PartialEq, Eq)]
 pub(super) enum Likeness {
-    SameChange,
-    SameService,
+    Change,
+    Service,
     /// Another service, which may explain the same harm.
-    SameTime,
+    Time,
 }
 
 pub(super) struct Followed {
@@ -81,9 +81,9 @@ struct Rival {
     since: Instant,
 }
 
-/// The operation is only a detail, and changes often if all of a service is affected.
+/// The operation changes often if all of a service is affected, and the instance with each restart.
 fn is_same_cause(one: &LiveSuspect, other: &LiveSuspect) -> bool {
-    (&one.service, &one.instance, &one.fault) == (&other.service, &other.instance, &other.fault)
+    one.service == other.service && one.fault == other.fault
 }
 
 impl Followed {
@@ -129,12 +129,25 @@ impl Followed {
         self.record.end_ns.is_some()
     }
 
-    /// Whether a sighting is only another side of this open incident, such as a further operation.
+    /// Whether a sighting is only another side of this announced incident, such as a further operation, or a caller that waits.
     pub(super) fn includes(&self, sighting: &Sighting, tick: Tick) -> bool {
+        let is_of_service = self.resembles(sighting, Likeness::Service, tick);
+        if self.is_closed() {
+            return is_of_service;
+        }
+
+        let is_of_caller = self.suspect.service != sighting.suspect.service
+            && self.waiting.contains(&sighting.suspect.service)
+            && !self.precedes(sighting, tick);
         self.is_announced()
-            && !self.is_closed()
             && is_failure(&self.suspect) == is_failure(&sighting.suspect)
-            && self.resembles(sighting, Likeness::SameService, tick)
+            && (is_of_service || is_of_caller)
+    }
+
+    /// Whether a sighting has an onset of its own, after that of this incident.
+    fn precedes(&self, sighting: &Sighting, tick: Tick) -> bool {
+        let own_onset = self.record.start_ns.saturating_add(NEAR_NS);
+        sighting.start_ns.is_some_and(|start_ns| start_ns > own_onset.max(tick.edge_ns()))
     }
 
     pub(super) fn resembles(&self, sighting: &Sighting, likeness: Likeness, tick: Tick) -> bool {
@@ -150,18 +163,17 @@ impl Followed {
                 None if sighting.is_over() => true,
                 None => self.record.status == IncidentStatus::Lasting && is_failure(ours) == is_failure(theirs),
             };
-            return likeness == Likeness::SameService && is_same_service && is_past;
+            return likeness == Likeness::Service && is_same_service && is_past;
         }
 
-        let own_onset = self.record.start_ns.saturating_add(NEAR_NS);
-        let begins_later = sighting.start_ns.is_some_and(|start_ns| start_ns > own_onset.max(tick.edge_ns()));
+        let begins_later = self.precedes(sighting, tick);
         match likeness {
-            Likeness::SameChange => is_same_service && is_same_change,
-            Likeness::SameService => {
+            Likeness::Change => is_same_service && is_same_change,
+            Likeness::Service => {
                 let is_whole_service = ours.operation.is_none() || theirs.operation.is_none();
                 is_same_service && (!begins_later || is_whole_service && is_failure(ours) == is_failure(theirs))
             }
-            Likeness::SameTime => {
+            Likeness::Time => {
                 let is_related = self.waiting.contains(&theirs.service) || sighting.waiting.contains(&ours.service);
                 let is_other_server = sighting.is_server && ours.service == theirs.service;
                 let may_have_ended = self.ended_ns.is_some() || self.record.status == IncidentStatus::Interrupted;
@@ -190,7 +202,9 @@ impl Followed {
 
         let is_resumed = self.record.status == IncidentStatus::Interrupted;
         let is_changed = self.yields_to(&sighting.suspect, tick.now);
-        if is_resumed || is_changed {
+        let has_moved =
+            is_same_cause(&self.suspect, &sighting.suspect) && self.suspect.instance != sighting.suspect.instance;
+        if is_resumed || is_changed || has_moved {
             self.blame(sighting);
         }
         self.note(sighting);

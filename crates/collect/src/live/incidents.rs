@@ -67,8 +67,13 @@ impl Incidents {
         mut find_reference: impl FnMut(Option<u64>) -> bool,
     ) {
         let assigned = self.assign(sightings, tick);
-        for (incident, sighting) in self.followed.iter_mut().zip(assigned) {
-            let was_announced = incident.is_announced();
+        for (at, sighting) in assigned.into_iter().enumerate() {
+            // Two sides of one incident may be suspected together. The first that is confirmed takes the other in.
+            let was_announced = self.followed[at].is_announced();
+            let sighting =
+                sighting.filter(|sighting| was_announced || tick.is_end || !self.is_included(sighting, tick));
+
+            let incident = &mut self.followed[at];
             let event = match sighting {
                 Some(sighting) => incident.see(sighting, tick, self.lasting_after),
                 None => incident.miss(tick),
@@ -92,12 +97,16 @@ impl Incidents {
         self.earlier.truncate(MAX_EARLIER);
     }
 
+    fn is_included(&self, sighting: &Sighting, tick: Tick) -> bool {
+        self.followed.iter().any(|known| known.includes(sighting, tick))
+    }
+
     /// The sighting of each followed incident. One that fits none becomes a new suspicion.
     fn assign<'a>(&mut self, sightings: &'a [Sighting], tick: Tick) -> Vec<Option<&'a Sighting>> {
         let mut assigned = vec![None; self.followed.len()];
         let mut left: Vec<&Sighting> = sightings.iter().collect();
 
-        for likeness in [Likeness::SameChange, Likeness::SameService, Likeness::SameTime] {
+        for likeness in [Likeness::Change, Likeness::Service, Likeness::Time] {
             left.retain(|sighting| {
                 let mut free = self.followed.iter().zip(&mut assigned).filter(|(_, taken)| taken.is_none());
                 let Some((_, place)) = free.find(|(incident, _)| incident.resembles(sighting, likeness, tick)) else {
@@ -108,7 +117,7 @@ impl Incidents {
             });
         }
 
-        left.retain(|sighting| !self.followed.iter().any(|incident| incident.includes(sighting, tick)));
+        left.retain(|sighting| !self.is_included(sighting, tick));
         for sighting in left.into_iter().take(MAX_FOLLOWED.saturating_sub(self.followed.len())) {
             self.followed.push(Followed::suspect(sighting, tick));
             assigned.push(Some(sighting));

@@ -210,18 +210,25 @@ fn start_analysis(
         Task::Miss => traces.miss(now),
         Task::Resume(..) | Task::TimeOut(_) => {}
         Task::Judge | Task::End => {
-            let Some((snapshot, news)) = traces.judge(now, matches!(task, Task::End)) else { return };
-            let (data, one_in) = (Arc::clone(&snapshot.data), snapshot.one_in);
-            *shown.lock().unwrap_or_else(PoisonError::into_inner) = snapshot;
-            let Some(mut news) = news else { return };
+            let is_end = matches!(task, Task::End);
+            let mut news = None;
+            if let Some((snapshot, new)) = traces.judge(now, is_end) {
+                *shown.lock().unwrap_or_else(PoisonError::into_inner) = snapshot;
+                news = new;
+            }
+            if news.is_none() && !is_end {
+                return;
+            }
+            let Snapshot { data, incidents, one_in, .. } = shown.lock().unwrap_or_else(PoisonError::into_inner).clone();
 
             // Whoever reads an announcement can rely on the gauge, and on the next run.
-            if let Some(folder) = folder.as_ref().filter(|_| !news.incident_news.is_empty())
+            if let Some(folder) = folder.as_ref().filter(|_| !incidents.is_empty())
                 && let Err(error) = traces.analyst.log(one_in).write(folder)
             {
                 context.warn(&format!("{}: {error}; a restart would forget the latest incidents", folder.display()));
             }
 
+            let Some(mut news) = news else { return };
             privacy.learn(&data.spans);
             privacy.conceal(&mut news);
             drop(privacy.take_learned());

@@ -23,7 +23,7 @@ pub(super) struct Sighting {
     pub is_server: bool,
     /// Whether only the reference shows it. That is small and may be old, which is enough to follow an incident, but not to open one.
     pub needs_reference: bool,
-    /// The services that suffer from it.
+    /// The services that suffer from it, or in whose spans it shows.
     pub waiting: Vec<String>,
     /// The number that has changed.
     pub level: Option<Evidence>,
@@ -98,6 +98,8 @@ impl Sighting {
             None => analysis.outages().find(|outage| incident.symptoms.findings.contains(&outage.fingerprint)),
         };
 
+        let witness = cause.and_then(|cause| cause.exemplars.first()).map(|span| &span.service);
+
         // A count of spans follows the traffic.
         let level = cause.and_then(|cause| cause.evidence.first()).filter(|number| number.unit != "spans");
         Some(Self {
@@ -109,7 +111,7 @@ impl Sighting {
             harm: shown.harm.clone(),
             is_server: cause.is_some_and(|cause| analysis.fault_of(cause).is_some()),
             needs_reference: false,
-            waiting: incident.symptoms.services.clone(),
+            waiting: incident.symptoms.services.iter().chain(witness).cloned().collect(),
             level: level.cloned(),
             cause: cause.cloned(),
         })

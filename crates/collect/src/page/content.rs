@@ -5,7 +5,7 @@ use super::verdicts::Verdict;
 use crate::live::Snapshot;
 use causet_analyses::overview::{Choice, exhibit_traces};
 use causet_pipeline::exhibit_glance;
-use causet_render::live::{self, Situation};
+use causet_render::live::{self, IncidentLog, Situation};
 use causet_render::moment;
 use causet_report::outcome::{CheckResult, Exhibits, Glance};
 use causet_traces::private::Privacy;
@@ -68,5 +68,6 @@ fn draw(snapshot: Snapshot, checks: &Checks, endpoint: &str, privacy: &Privacy) 
 
     let known: BTreeSet<u128> = data.spans.traces().iter().copied().collect();
     let has_trace = &|id: &str| checks.has_store || u128::from_str_radix(id, 16).is_ok_and(|id| known.contains(&id));
-    live::content(&report, &Situation { headline, caveats, incidents: &incidents, one_in, endpoint, has_trace })
+    let log = IncidentLog { incidents: &incidents, has_store: checks.has_store };
+    live::content(&report, &Situation { headline, caveats, log, one_in, endpoint, has_trace })
 }

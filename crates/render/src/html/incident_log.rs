@@ -13,11 +13,20 @@ const MAX_LANES: usize = 10;
 /// The analysis of an incident includes this much before and after it, as the normal traffic to compare with.
 const MARGIN_NS: u64 = 60_000_000_000;
 
-/// The incidents are in the order of their starts, the latest first.
-pub(super) fn section(out: &mut String, incidents: &[LiveIncident]) {
+/// The incidents that a collector has followed.
+#[derive(Clone, Copy, Default)]
+#[doc(hidden)]
+pub struct IncidentLog<'a> {
+    /// The latest first.
+    pub incidents: &'a [LiveIncident],
+    /// Without a store, their traces and the normal ones before them are soon gone, and an analysis would find nothing.
+    pub has_store: bool,
+}
+
+pub(super) fn section(out: &mut String, IncidentLog { incidents, has_store }: IncidentLog<'_>) {
     let (earlier, current): (Vec<_>, Vec<_>) = incidents.iter().partition(|incident| incident.end_ns.is_some());
     for incident in &current {
-        card(out, incident);
+        card(out, incident, has_store);
     }
     if earlier.is_empty() {
         return;
@@ -30,11 +39,11 @@ pub(super) fn section(out: &mut String, incidents: &[LiveIncident]) {
     timeline(out, &earlier[..earlier.len().min(MAX_LANES)]);
     omitted(out, MAX_LANES, earlier.len());
     for incident in earlier {
-        caption(out, incident);
+        caption(out, incident, has_store);
     }
 }
 
-fn card(out: &mut String, incident: &LiveIncident) {
+fn card(out: &mut String, incident: &LiveIncident, has_store: bool) {
     let is_open = incident.status == IncidentStatus::Open;
     let (class, word) = if is_open { ("error", "open") } else { ("warning", "unconfirmed") };
     put!(
@@ -49,7 +58,7 @@ fn card(out: &mut String, incident: &LiveIncident) {
     if !is_open {
         put!(out, "<p>It was open when the collector stopped. The next traces will show whether it still is.</p>");
     }
-    put!(out, "<p>{}</p>\n<p class=\"actions\">{}</p></div>", account(incident), link(incident, "Analyze its traces"));
+    put!(out, "<p>{}</p></div>", account(incident, has_store));
 }
 
 fn timeline(out: &mut String, incidents: &[&LiveIncident]) {
@@ -64,7 +73,7 @@ fn timeline(out: &mut String, incidents: &[&LiveIncident]) {
     out.push_str(&chart_below(&lanes, "earlier incidents", &[], &[start, end].map(moment), None));
 }
 
-fn caption(out: &mut String, incident: &LiveIncident) {
+fn caption(out: &mut String, incident: &LiveIncident, has_store: bool) {
     let length = duration(incident.end_ns.unwrap_or(0).saturating_sub(incident.start_ns));
     let outcome = match incident.status {
         IncidentStatus::Lasting => format!("was accepted as lasting after {length}"),
@@ -72,25 +81,25 @@ fn caption(out: &mut String, incident: &LiveIncident) {
     };
     put!(
         out,
-        "<p id=\"incident-{}\">{} in <b>{}</b>, {}, {outcome}. {}</p>",
-        escape(&incident.id),
-        link(incident, &format!("Incident {}", incident.id)),
+        "<p id=\"incident-{id}\">Incident {id} in <b>{}</b>, {}, {outcome}. {}</p>",
         name(&live_name(&incident.suspect)),
         live_period(incident, moment),
-        account(incident)
+        account(incident, has_store),
+        id = escape(&incident.id),
     );
 }
 
-/// The cause and the harm.
-fn account(incident: &LiveIncident) -> String {
+/// The cause, the harm, and the way to the traces.
+fn account(incident: &LiveIncident, has_store: bool) -> String {
     let cause = incident.suspect.reason.as_deref().map_or_else(|| "the spans don't show it".to_owned(), prose);
     let harm = incident.harm.as_ref().map_or_default(|of| format!(" In its worst window, {}.", prose(&harm(of))));
-    format!("Cause: {cause}.{harm}")
+    let link = if has_store { link(incident) } else { String::new() };
+    format!("Cause: {cause}.{harm} {link}")
 }
 
-fn link(incident: &LiveIncident, label: &str) -> String {
+fn link(incident: &LiveIncident) -> String {
     let time = |ns: u64| moment(ns).replace(' ', "T");
     let since = time(incident.start_ns.saturating_sub(MARGIN_NS));
     let until = incident.end_ns.map_or_default(|end_ns| time(end_ns.saturating_add(MARGIN_NS)));
-    SearchForm { since, until, ..SearchForm::default() }.link("/analysis", &[], label)
+    SearchForm { since, until, ..SearchForm::default() }.link("/analysis", &[], "Analyze its traces")
 }

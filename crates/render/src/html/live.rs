@@ -1,13 +1,16 @@
 //! The pages of the collector: the same page as that of a report, with what only a running collector knows.
 
+#[doc(hidden)]
+pub use super::incident_log::IncidentLog;
+
 use super::chart::{Series, chart};
 use super::form::SearchForm;
 use super::frame::{self, Home};
-use super::parts::{Links, name, prose, table};
-use super::{Setting, main};
+use super::parts::{Fold, Links, Page, name, prose, table};
+use super::{Setting, incident_log, main};
 use crate::markup::escape;
 use crate::numbers::{clock, count, counted, duration, moment};
-use crate::outcome::{Comparison, LiveIncident, Report, TimeWindow};
+use crate::outcome::{Comparison, Report, TimeWindow};
 use causet_checkers::order::Sort;
 
 /// Seconds in the chart of rates.
@@ -29,8 +32,7 @@ pub struct Situation<'a> {
     pub headline: &'a str,
     /// Sentences on what is not checked, or not yet.
     pub caveats: &'a [String],
-    /// The latest first.
-    pub incidents: &'a [LiveIncident],
+    pub log: IncidentLog<'a>,
     /// One in this many traces was analyzed.
     pub one_in: u64,
     /// Where services send their spans.
@@ -42,17 +44,17 @@ pub struct Situation<'a> {
 /// The content of the live page without its rates.
 #[doc(hidden)]
 pub fn content(report: &Report, situation: &Situation<'_>) -> String {
-    let Situation { headline, caveats, incidents, one_in, endpoint, has_trace } = *situation;
+    let Situation { headline, caveats, log, one_in, endpoint, has_trace } = *situation;
     let caveats: String = caveats.iter().map(|text| format!("<p class=\"unknown\">{}</p>\n", prose(text))).collect();
     let headline = if headline.is_empty() { "waiting for traces" } else { headline };
-    if report.analysis.summary.is_none() && report.results.is_empty() && incidents.is_empty() {
-        return waiting(headline, &caveats, endpoint);
+    if report.analysis.summary.is_none() && report.results.is_empty() {
+        return waiting(headline, &caveats, endpoint, log);
     }
 
     let links = Links { served: Some(has_trace) };
     let lead = caveats + &window(report, one_in) + &SearchForm::default().breakdowns();
     let traces = &latest(report, links);
-    main(report, &Setting { headline: Some(headline), lead: &lead, traces, incidents, links, ..Setting::default() })
+    main(report, &Setting { headline: Some(headline), lead: &lead, traces, log, links, ..Setting::default() })
 }
 
 /// Which traces the counts are about, and what they were compared with.
@@ -93,17 +95,21 @@ fn window(report: &Report, one_in: u64) -> String {
     )
 }
 
-fn waiting(headline: &str, caveats: &str, endpoint: &str) -> String {
+fn waiting(headline: &str, caveats: &str, endpoint: &str, log: IncidentLog<'_>) -> String {
     // An address for all interfaces is none that a service can send to.
     let endpoint = endpoint.replace("//0.0.0.0:", "//localhost:").replace("//[::]:", "//localhost:");
-    format!(
-        "<nav id=\"contents\" aria-label=\"sections\"></nav>\n<header id=\"top\">\n<h1 class=\"dim\">{}</h1>\n{caveats}\
+    let top = format!(
+        "<h1 class=\"dim\">{}</h1>\n{caveats}\
          <p>Start a service with <code>OTEL_EXPORTER_OTLP_ENDPOINT={}</code> and \
          <code>OTEL_EXPORTER_OTLP_PROTOCOL=http/protobuf</code>.</p>\n\
-         <p><a href=\"/search\">Search</a> finds the traces that are already in the store.</p>\n</header>\n",
+         <p><a href=\"/search\">Search</a> finds the traces that are already in the store.</p>\n",
         escape(headline),
         escape(&endpoint)
-    )
+    );
+
+    let mut page = Page::default();
+    page.part("incidents", "Incidents", Fold::Never, |out| incident_log::section(out, log));
+    page.finish(&top)
 }
 
 /// The whole live page.

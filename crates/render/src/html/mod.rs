@@ -47,10 +47,9 @@ use super::numbers::{count, share};
 use super::opening::{self, Kind};
 use super::text::distinctions;
 use super::{Look, Renderer, Syntax, filtered, lattice};
-use crate::outcome::{
-    Answer, Confidence, Finding, IncidentStatus, LiveIncident, Problem, Report, Severity, Source, Summary, Weight,
-};
+use crate::outcome::{Answer, Confidence, Finding, IncidentStatus, Problem, Report, Severity, Source, Summary, Weight};
 use cards::Card;
+use incident_log::IncidentLog;
 use parts::{Fold, NAME, Page, prose};
 use std::collections::BTreeSet;
 
@@ -76,8 +75,7 @@ struct Setting<'a> {
     /// Markup that follows the counts, and markup that stands for the traces without scripts.
     lead: &'a str,
     traces: &'a str,
-    /// The incidents that a collector has followed, the latest first.
-    incidents: &'a [LiveIncident],
+    log: IncidentLog<'a>,
     /// What a server knows of the operations in the spans, if it has found no violation.
     operations: Operations,
     links: Links<'a>,
@@ -159,7 +157,7 @@ fn main(report: &Report, setting: &Setting<'_>) -> String {
 fn markup(report: &Report, (all, cards): (&[Case<'_>], &[Card<'_>]), setting: &Setting<'_>, most: Most) -> String {
     let (mut page, links) = (Page::default(), setting.links);
     let lead = Lead::of(report, setting);
-    page.part("incidents", "Incidents", Fold::Never, |out| incident_log::section(out, setting.incidents));
+    page.part("incidents", "Incidents", Fold::Never, |out| incident_log::section(out, setting.log));
     match lead {
         Lead::Waterfall => traces(&mut page, report, setting, most),
         Lead::Timeline => history(&mut page, report),
@@ -254,7 +252,7 @@ fn traces(page: &mut Page, report: &Report, setting: &Setting<'_>, most: Most) {
 fn top(report: &Report, (all, cards): (&[Case<'_>], &[Card<'_>]), setting: &Setting<'_>) -> String {
     let mut out = String::new();
     let class = match (report.answer(), all.iter().map(Case::level).max()) {
-        _ if setting.incidents.iter().any(|incident| incident.status == IncidentStatus::Open) => "error",
+        _ if setting.log.incidents.iter().any(|incident| incident.status == IncidentStatus::Open) => "error",
         (Some(Answer::Holds), _) if lattice::is_only_partial(report) => "unknown",
         (Some(answer), _) => answer.id(),
         (None, Some(Level::Error)) => "error",

@@ -7,7 +7,6 @@ use super::conventions::is_loopback;
 use crate::store::{SpanKind, SpanStore, StoredSpan, Sym};
 use causet_checkers::order::Sort;
 use causet_report::outcome::Dependency;
-use foldhash::{HashMap, HashSet};
 use serde::{Deserialize, Serialize};
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -42,8 +41,8 @@ impl UnservedCalls {
     /// Those of the selected client spans. O(spans).
     pub fn of(store: &SpanStore, family: &Family, is_selected: impl Fn(StoredSpan<'_>) -> bool) -> Self {
         let (calls, addresses) = (family.reduced(store), family.addresses(store));
-        let mut answered: HashSet<(usize, Sym)> = HashSet::default();
-        let mut unserved: HashMap<(usize, Sym), Count> = HashMap::default();
+        let mut answered: BTreeSet<(usize, Sym)> = BTreeSet::new();
+        let mut unserved: BTreeMap<(usize, Sym), Count> = BTreeMap::new();
         for call in store.iter().filter(|span| span.kind() == SpanKind::Client && !calls.is_inner(*span)) {
             let address = addresses.number(call);
             if address == 0 {
