@@ -46,7 +46,9 @@ def free_address() -> str:
 
 def start(stack: ExitStack, command: list[str], ready: str) -> "subprocess.Popen[str]":
     """Starts a server that ends with the stack, and waits until it answers at a URL."""
-    process = stack.enter_context(subprocess.Popen(command, stdout=subprocess.PIPE, stderr=subprocess.DEVNULL, text=True))
+    process = stack.enter_context(
+        subprocess.Popen(command, stdout=subprocess.PIPE, stderr=subprocess.DEVNULL, text=True)
+    )
     stack.callback(process.terminate)
     while process.poll() is None:
         try:

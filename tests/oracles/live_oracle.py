@@ -121,7 +121,9 @@ def through_replay(replay: str, scene: Scene, keep: Path | None) -> list[Announc
 
     # The worlds run side by side.
     environment = os.environ | {"RAYON_NUM_THREADS": "1"}
-    output = subprocess.run([replay], input=lines, stdout=subprocess.PIPE, text=True, check=True, env=environment).stdout
+    output = subprocess.run(
+        [replay], input=lines, stdout=subprocess.PIPE, text=True, check=True, env=environment
+    ).stdout
     pairs = (line.split(" ", 1) for line in output.splitlines())
     return [Announcement(float(second), json.loads(text)) for second, text in pairs]
 
@@ -202,7 +204,8 @@ def main() -> int:
     print(f"{total['false']:4} false in {hours:.1f} healthy hours")
 
     is_enough = all(100 * total[row] >= args.at_least * total[rows[row]] for row in ("announced", "resolved"))
-    return int(not is_enough or bool(args.at_least) and total["false"] > math.ceil(hours))
+    is_noisy = args.at_least > 0 and total["false"] > math.ceil(hours)
+    return int(is_noisy or not is_enough)
 
 
 if __name__ == "__main__":
