@@ -17,8 +17,8 @@ after(() => browser.close());
 
 const staleReads = input("first.jsonl", ["a", "b"].flatMap((key, number) =>
   [{ f: "put", input: 7 }, { f: "put", input: 8 }, { f: "get", output: 7 }].map((operation, at) =>
-    ({ process: `client-${number}`, key, call: 20 * at, return: 20 * at + 10, status: "ok", time_unit: "ms", ...operation }))));
-const histories = report(["check", "--model", "kv", staleReads, input("second.jsonl", history({ operations: 300, keys: 3, clients: 4 }))]);
+    ({ process: `client-${number}`, key, call: 20 * at, return: 20 * at + 10, status: "ok", time_unit: "ns", ...operation }))));
+const histories = report(["check", "--model", "kv", "--no-merge", staleReads, input("second.jsonl", history({ operations: 300, keys: 3, clients: 4 }))]);
 const orders = input("orders.jsonl", [1, 2, 3].map((trace) => order(trace, 1.7e12 + 1000 * trace)));
 const run = join(folder, "run");
 report([...STALE_READ, "--out", run]);

@@ -20,6 +20,8 @@ use std::time::{Duration, Instant};
 
 /// Fewer traces are no sample of normal operation.
 const MIN_REFERENCE_TRACES: usize = 30;
+/// An onset may be estimated this much too late. A few slow traces in the reference would hide a fault that hits few requests.
+const ONSET_ERROR_NS: u64 = 5_000_000_000;
 /// The longest window. A span with a wrong time must not make a later run read the whole store.
 const MAX_PERIOD_NS: u64 = 600_000_000_000;
 /// A finding is news again after it was absent for this long. Near a threshold, or while a service restarts, it comes and goes.
@@ -97,8 +99,9 @@ impl Analyst {
         self.add_new_findings(&report, tick.now, &mut news);
         self.incidents.update(&seen, tick, &mut news, |onset| {
             if let Some(onset) = onset.filter(|_| self.reference.is_none()) {
-                self.reference =
-                    Reference::of(&data.spans, tick.first_ns.min(onset)..onset, &self.search, &self.context);
+                let until =
+                    |end: u64| Reference::of(&data.spans, tick.first_ns.min(end)..end, &self.search, &self.context);
+                self.reference = until(onset.saturating_sub(ONSET_ERROR_NS)).or_else(|| until(onset));
             }
             self.reference.is_some()
         });

@@ -52,8 +52,8 @@ pub(super) fn sightings(analysis: &Analysis, data: &Data, privacy: &Privacy) -> 
     for (incident, shown) in analysis.incidents.iter().zip(&concealed.incidents) {
         let Some(sighting) = Sighting::of((analysis, incident), (&concealed, shown)) else { continue };
 
-        // A search that is repeated every second finds each hiccup of a machine, so a slowdown must also matter to requests.
-        let is_minor = sighting.severity == Severity::Low && !is_failure(&sighting.suspect) && !sighting.is_server;
+        // A search that is repeated every second finds each hiccup of a machine and each stray error, so it must also matter to requests.
+        let is_minor = sighting.severity == Severity::Low && !sighting.is_server;
         let is_earlier_period = found.iter().any(|known| known.suspect == sighting.suspect);
         if !is_minor && !is_earlier_period {
             found.push(sighting);
