@@ -64,6 +64,12 @@ doubts! {
     NumberOrText = "number-or-text",
         "Spans spell a number in several ways, such as 1.1 and 1.10, which may be one value or different strings.",
         answer: "record strings as JSON text, with their quotes, and numbers as native attributes";
+    KeysInPairs = "keys-in-pairs",
+        "Most values are pairs such as [1 5], which may be a key and a value, but some event has none.",
+        answer: "`--key tuple` or `--key none` (`key` in a [[check]]) says which is right";
+    UnnamedDatabase = "unnamed-database",
+        "Several services use a key of Redis without naming their database, which may be one or several.",
+        answer: "record `db.namespace`; the rule set `database-replicated` says that they share one";
     SplitTransactions = "split-transactions",
         "The level is defined for single operations, so it does not see whether a transaction is atomic.",
         answer: "name a level for transactions, such as `transactional-causal` or `serializable`";

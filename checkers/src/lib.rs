@@ -35,6 +35,8 @@ pub mod explain;
 pub mod history;
 mod intern;
 pub mod isolation;
+#[doc(hidden)]
+pub mod key_verdicts;
 pub mod models;
 pub mod online;
 #[doc(hidden)]
@@ -55,8 +57,8 @@ pub use budget::Shrink;
 pub use doubt::Doubt;
 #[doc(hidden)]
 pub use query::{
-    Caveat, OFFSETS, PlainHistory, PromiseError, Promised, PromisedHistory, SilentInstance, Surroundings, names,
-    separate_starts,
+    Caveat, OFFSETS, OpenStart, PlainHistory, PromiseError, Promised, PromisedHistory, SilentInstance, Surroundings,
+    guesses, names,
 };
 pub use query::{ClockBounds, Clocks, CustomModel, HappensBefore, Prepared, Query, QueryError, Replay};
 #[doc(hidden)]

@@ -287,4 +287,7 @@ pub struct Outcome {
     pub pending: usize,
     /// The number of partitions that each engine decided.
     pub engines: BTreeMap<&'static str, usize>,
+    /// The operation whose result the cause of an unknown verdict quotes.
+    #[doc(hidden)]
+    pub quoted_operation: Option<u32>,
 }

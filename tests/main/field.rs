@@ -8,6 +8,11 @@ fn batches_workflows_and_streams() {
 }
 
 #[test]
+fn guesses_that_must_not_accuse() {
+    run("readings");
+}
+
+#[test]
 fn sentences_that_depend_on_facts() {
     run("refuted");
 }

@@ -3,7 +3,7 @@
 //! `GET`, `SET` and `DEL` are the `get`, `put` and `delete` of `kv`. The other functions are listed here. What is neither an
 //! argument nor a result, such as a deadline, is a [field](History::fields).
 
-use super::{Complete, Completion, History, HistoryBuilder, OPEN, Status, Value};
+use super::{Complete, Completion, History, HistoryBuilder, OPEN, Operation, Status, Value};
 use std::collections::{BTreeMap, BTreeSet};
 
 /// A `SET` with a condition, or one that keeps the deadline: value → whether it was stored.
@@ -35,7 +35,7 @@ pub const SKEW_STEP: &str = "suspected-skew";
 
 /// The text of that step, and of the unknown verdict.
 pub const SKEW_SUSPECTED: &str = "it is violated only if the clocks of the hosts agree to within 100 ms; state their skew with \
-                                  --clock-uncertainty, or 0 to trust them";
+                                  --clock-uncertainty, or pass `--clock-uncertainty 0` if they share a clock";
 
 /// For how long the exporter of a process may hold a span: the default batch interval and export timeout of the SDKs.
 pub const MAX_UNEXPORTED_NANOS: i64 = 35_000_000_000;
@@ -149,7 +149,7 @@ impl History {
         self.recording.is_cache || self.recording.cache_keys.contains(key)
     }
 
-    /// Whether its commands have the timestamps of several hosts.
+    /// Whether its operations have the timestamps of several hosts.
     #[doc(hidden)]
     pub fn has_several_hosts(&self) -> bool {
         let mut hosts = self.recording.hosts.values();
@@ -253,14 +253,13 @@ impl History {
         history
     }
 
-    /// Replaces every input and output.
+    /// The same history with other keys or values. Transactions keep their steps.
     #[doc(hidden)]
     #[must_use]
-    pub fn with_each_value(&self, replace: impl Fn(&Value) -> Value) -> Self {
+    pub fn with_each_operation(&self, mut edit: impl FnMut(usize, &mut Operation)) -> Self {
         let mut history = self.clone();
-        for operation in &mut history.all {
-            operation.input = replace(&operation.input);
-            operation.output = replace(&operation.output);
+        for (index, operation) in history.all.iter_mut().enumerate() {
+            edit(index, operation);
         }
         history
     }

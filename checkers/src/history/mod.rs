@@ -80,6 +80,8 @@ pub struct Unstated {
     pub absent_value: bool,
     /// The unit of times. They give an order, but no durations.
     pub time_unit: bool,
+    /// Whether values such as `[1 5]` are a key and a value. They are not split, since some event has no such pair.
+    pub pairs: bool,
 }
 
 /// An immutable list of operations: first those that may have happened, then those that failed. Both parts keep the

@@ -49,6 +49,19 @@ impl History {
         part
     }
 
+    /// Turns each `read` of a set into the question whether it `contains` one member.
+    pub(crate) fn with_reads_of_member(mut self, member: &Value) -> Self {
+        let Some(read) = self.functions.find("read") else { return self };
+        let contains = self.functions.find("contains").unwrap_or_else(|| self.functions.push("contains".into()));
+        for operation in self.all.iter_mut().filter(|operation| operation.function == read) {
+            if operation.status == Status::Ok {
+                operation.output = Value::Bool(operation.output.as_list().is_some_and(|all| all.contains(member)));
+            }
+            (operation.function, operation.input) = (contains, member.clone());
+        }
+        self
+    }
+
     /// Lets a process of its own call one operation of a [part](History::part), no later than `call`.
     pub(crate) fn with_call(mut self, index: usize, call: i64) -> Self {
         let operation = &mut self.all[index];

@@ -73,8 +73,12 @@ pub struct Recording {
     pub start_deadline: Option<i64>,
     /// Whether keys may vanish at any time, as with the option `evicts`.
     pub evicts: bool,
-    /// By process that sends commands: its host, if that is recorded.
+    /// By process: its host, if that is recorded.
     pub hosts: BTreeMap<String, Arc<str>>,
+    /// By process whose commands name no database: its service.
+    pub services: BTreeMap<String, Arc<str>>,
+    /// By key: the elements that were inserted both before and after `since`.
+    pub reinserted: BTreeMap<Value, BTreeSet<Value>>,
     /// Whether reports must not show the values that were stored.
     pub has_private_values: bool,
     /// Whether some strings, such as "1.10", may have been meant as numbers.
@@ -87,12 +91,14 @@ pub struct Recording {
 }
 
 impl Recording {
-    /// What applies to some of the keys, without losses and hosts.
+    /// What applies to some of the keys, without gaps, hosts and services.
     pub(crate) fn of_keys<'k>(&self, keys: impl IntoIterator<Item = &'k Value>) -> Self {
         Self {
             cache_keys: keys.into_iter().filter(|key| self.cache_keys.contains(key)).cloned().collect(),
             crossing: Arc::default(),
             hosts: BTreeMap::new(),
+            services: BTreeMap::new(),
+            reinserted: BTreeMap::new(),
             losses: Vec::new(),
             losses_by_key: BTreeMap::new(),
             ..*self

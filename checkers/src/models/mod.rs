@@ -81,13 +81,15 @@ pub use multi_register::MultiRegister;
 pub use mutex::{Mutex, MutexKind};
 pub use priority_queue::PriorityQueue;
 pub use register::Register;
-pub(crate) use results::{DELETES, RESULTS, is_stated, may_refuse};
+pub(crate) use results::{DELETES, REFUSED, RESULTS, is_stated, may_be_refusal, may_refuse, states_refusals};
 pub use semaphore::Semaphore;
 pub(crate) use set::Op as SetOp;
 pub use set::Set;
 pub use stack::Stack;
 pub use start::Guess;
 pub use unique_ids::UniqueIds;
+#[doc(hidden)]
+pub use unknown::inserts_element;
 pub(crate) use unknown::{FromUnknown, OlderElements};
 pub(crate) use unordered_queue::UnorderedQueue;
 pub(crate) use versioned::VersionSurvey;

@@ -2,13 +2,15 @@
 //!
 //! Such a change is another operation of the same model, a compare-and-set or an `add-and-get`, so it is translated.
 
-use super::{Access, AnyModel, BadOption, Call, Model, OptionDoc, Options, Unsupported, erase};
+use super::{Access, AnyModel, BadOption, Call, Model, OptionDoc, Options, Unsupported, erase, truth};
 use crate::history::{History, Value};
+use crate::vocabulary::is_among;
+use crate::vocabulary::outcomes::{OK, is_acknowledgment};
 
 pub(crate) const RESULTS: OptionDoc = OptionDoc {
     name: "results",
     summary: "what a write or addition returns: the `previous` value, the `new` one, or something to be `ignored`; \
-              `unchecked` is `auto`, but results that no rule fits cause only a warning",
+              with `refused`, false, 0 or a word other than \"ok\" says that it did not happen; `unchecked` is `auto`, but results that no rule fits cause only a warning",
     default: "auto",
     guess: None,
 };
@@ -20,14 +22,30 @@ pub(crate) const DELETES: OptionDoc = OptionDoc {
     guess: None,
 };
 
-/// Whether the options say what changes return.
+/// The value of [`RESULTS`] by which a result that may be a refusal is one.
+pub(crate) const REFUSED: &str = "refused";
+
+/// Whether the options say what the changes return that were not refused.
 pub(crate) fn is_stated(options: &[(String, Value)]) -> bool {
-    Options(options).get(RESULTS.name).is_some_and(|given| !matches!(given.as_str(), Some("auto" | "unchecked")))
+    Options(options)
+        .get(RESULTS.name)
+        .is_some_and(|given| !matches!(given.as_str(), Some("auto" | "unchecked" | REFUSED)))
+}
+
+pub(crate) fn states_refusals(options: &[(String, Value)]) -> bool {
+    Options(options).get(RESULTS.name).and_then(Value::as_str) == Some(REFUSED)
 }
 
 /// Whether a change that returned `false` was refused. Where booleans are written, `false` is a value like any other.
 pub(crate) fn may_refuse(options: &[(String, Value)], history: &History) -> bool {
-    !is_stated(options) && !history.operations().iter().any(|op| matches!(op.input, Value::Bool(_)))
+    let writes_booleans = || history.operations().iter().any(|op| matches!(op.input, Value::Bool(_)));
+    states_refusals(options) || !is_stated(options) && !writes_booleans()
+}
+
+/// Whether the result of a change may say that it did not happen: false, 0, a flag that is false, or a word that is no success.
+pub(crate) fn may_be_refusal(result: &Value) -> bool {
+    let is_other_word = |text: &str| !is_among(text, OK) && !text.contains(|letter: char| letter.is_ascii_digit());
+    truth(result) == Some(false) || !is_acknowledgment(result) && result.as_str().is_some_and(is_other_word)
 }
 
 #[derive(Clone, Copy, Debug)]
@@ -57,10 +75,10 @@ pub(super) fn with_results<M: Model, G: Model>(
 /// What changes return, by the option `results`.
 pub(super) fn returned(options: &Options<'_>) -> Result<Option<Returned>, BadOption> {
     match options.get(RESULTS.name).map(Value::as_str) {
-        None | Some(Some("auto" | "ignored" | "unchecked")) => Ok(None),
+        None | Some(Some("auto" | "ignored" | "unchecked" | REFUSED)) => Ok(None),
         Some(Some("previous")) => Ok(Some(Returned::Previous)),
         Some(Some("new")) => Ok(Some(Returned::New)),
-        Some(_) => Err((RESULTS.name, "auto, previous, new, ignored or unchecked")),
+        Some(_) => Err((RESULTS.name, "auto, previous, new, ignored, refused or unchecked")),
     }
 }
 

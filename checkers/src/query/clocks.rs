@@ -5,12 +5,13 @@
 //! if there are clocks within the bounds for which it holds, which [`Search`] looks for. Otherwise the verdict is
 //! unknown: the orders that are left may need a clock that is fast at one operation and slow at another.
 
-use super::excuses::Admitted;
+use super::gaps::Allowed;
 use super::{Prepared, Query, QueryError, Surroundings};
 use crate::history::{History, OPEN};
+use crate::key_verdicts::{Keys, Withheld};
 use crate::order::Sort;
 use crate::properties::{self, PropertyEntry, TimeUse, implies};
-use crate::verdict::{Because, Cause, CauseKind, Counterexample, Outcome, Verdict};
+use crate::verdict::{Because, Counterexample, Outcome, Verdict};
 
 /// How much the clocks of the processes in a history may differ.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
@@ -85,10 +86,10 @@ impl Prepared<'_> {
         spans: Option<&dyn Surroundings>,
     ) -> Result<Outcome, QueryError> {
         if *clocks == Clocks::Exact {
-            return self.check_admitting(property, Admitted::All(spans));
+            return self.check_allowing(property, Allowed::All(spans));
         }
 
-        let exact = self.check_admitting(property, Admitted::AllButSkew(spans))?;
+        let exact = self.check_allowing(property, Allowed::AllButSkew(spans))?;
         let (ranges, known) = match clocks {
             Clocks::Within(bounds) => (bounds.ranges(self.history)?, Vec::new()),
             Clocks::Measured(most) => measured(most),
@@ -98,7 +99,7 @@ impl Prepared<'_> {
         let may_be_right = !matches!(clocks, Clocks::Measured(_));
         if clocks.are_exact()
             || properties::find(property).is_none_or(|entry| entry.time == TimeUse::None)
-            || may_be_right && !is_violated(&exact)
+            || may_be_right && !exact.is_violated()
         {
             return Ok(exact);
         }
@@ -107,17 +108,14 @@ impl Prepared<'_> {
         }
         let again = |history: &History| {
             let query = Query { model: Some(self.model()), ..self.query.clone() };
-            self.again(history, &query).and_then(|it| it.check_admitting(property, Admitted::AllButSkew(spans)))
+            self.again(history, &query).and_then(|it| it.check_allowing(property, Allowed::AllButSkew(spans)))
         };
         if *clocks == Clocks::Auto {
-            let violated = |nanos| again(&self.history.with_uncertain_clocks(nanos)).ok().filter(is_violated);
+            let violated = |nanos| again(&self.history.with_uncertain_clocks(nanos)).ok().filter(Outcome::is_violated);
             return Ok(farthest(self.history, exact, violated));
         }
         let outcome = again(&self.history.with_clocks(&ranges))?;
-        let unknown = |outcome, detail: &str| {
-            let cause = Cause { kind: CauseKind::MissingData, detail: detail.to_owned() };
-            Ok(Outcome { verdict: Verdict::Unknown(cause), ..outcome })
-        };
+        let unknown = |outcome: Outcome, detail: &str| Ok(outcome.withholding(Keys::All, Withheld::Passes, detail));
         match outcome.verdict {
             Verdict::Holds(_) if self.history.time_ns(0).is_none() => unknown(
                 outcome,
@@ -210,7 +208,7 @@ impl Search<'_> {
             })
         });
         let single: Vec<Vec<i64>> = single.filter(|corrections| self.fits(corrections)).take(self.settings).collect();
-        single.iter().find_map(|corrections| self.check(corrections, check).filter(|outcome| !is_violated(outcome)))
+        single.iter().find_map(|corrections| self.check(corrections, check).filter(|outcome| !outcome.is_violated()))
     }
 
     /// Whether corrections are within the bounds.
@@ -301,15 +299,11 @@ impl Search<'_> {
 /// More operations of a counterexample than this have too many pairs.
 const MOST: usize = 64;
 
-pub(crate) fn is_violated(outcome: &Outcome) -> bool {
-    matches!(outcome.verdict, Verdict::Violated(_))
-}
-
 /// The violation of an isolation level that does not depend on time and follows from this one, if there is one.
 fn timeless(prepared: &Prepared<'_>, property: &str) -> Result<Option<Outcome>, QueryError> {
     let follows = |other: &&&PropertyEntry| other.time == TimeUse::None && implies(property, other.id);
     let weaker = properties::all().iter().find(follows).filter(|_| property != "linearizable");
-    Ok(weaker.map(|weaker| prepared.check(weaker.id)).transpose()?.filter(is_violated))
+    Ok(weaker.map(|weaker| prepared.check(weaker.id)).transpose()?.filter(Outcome::is_violated))
 }
 
 /// The same with one more reason in each explanation.

@@ -7,35 +7,27 @@
 use super::Prepared;
 use crate::history::digests::{MAX_TEXT_BYTES, is_digest};
 use crate::history::{History, Operation, Value};
-use crate::verdict::{Cause, CauseKind, Outcome, Verdict};
+use crate::key_verdicts::{Keys, Withheld};
+use crate::verdict::Outcome;
 use std::collections::BTreeSet;
 
 const INCOMPARABLE: &str = "long values are recorded as digests, which can't be compared with appended or whole texts; \
                             `causet serve --traces` records all values whole";
 
-impl Prepared<'_> {
-    /// The outcome if digests meet texts.
-    pub(super) fn unless_digested(&self, mut outcome: Outcome) -> Outcome {
-        if self.entry.family != "kv" {
-            return outcome;
-        }
-        let keys = incomparable_keys(self.history);
-        if keys.is_empty() {
-            return outcome;
-        }
-
-        // An operation on several keys may carry the doubt to any other.
-        let joins_keys = self.history.operations().iter().any(|operation| operation.key.is_nil());
-        if joins_keys || matches!(outcome.verdict, Verdict::Holds(_)) {
-            outcome.verdict = Verdict::Unknown(Cause { kind: CauseKind::MissingData, detail: INCOMPARABLE.to_owned() });
-            outcome.unknown.append(&mut outcome.violated);
-        }
-        let mut outcome = outcome.excusing(&keys, INCOMPARABLE);
-
-        let unknown: BTreeSet<Value> = outcome.unknown.drain(..).chain(keys).collect();
-        outcome.unknown.extend(unknown);
-        outcome
+/// The outcome if digests meet texts.
+pub(super) fn unless_incomparable(check: &Prepared<'_>, outcome: Outcome) -> Outcome {
+    if check.entry.family != "kv" {
+        return outcome;
     }
+    let keys = incomparable_keys(check.history);
+    if keys.is_empty() {
+        return outcome;
+    }
+
+    // An operation on several keys may carry the doubt to any other.
+    let outcome = outcome.withholding(Keys::Only(&keys), Withheld::Both, INCOMPARABLE);
+    let joins_keys = check.history.operations().iter().any(|operation| operation.key.is_nil());
+    if joins_keys { outcome.withholding(Keys::All, Withheld::Both, INCOMPARABLE) } else { outcome }
 }
 
 /// The keys with both digests and texts, in ascending order. Operations without a key count for all keys.

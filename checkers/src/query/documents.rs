@@ -26,25 +26,13 @@ fn names(document: &Value) -> Vec<&str> {
 }
 
 impl Prepared<'_> {
-    fn written_document<'o>(&self, function: &str, op: &'o Operation) -> Option<&'o Value> {
-        let is_guarded = |input| named(input, CONDITION).or(named(input, VERSION)).is_some();
-        let value = match (self.entry.id, function, op.input.as_pair()) {
-            ("versioned-kv", _, Some((Value::Nil, _))) => return None,
-            ("versioned-kv", ..) if is_guarded(&op.input) => parts(&op.input, [CONTENT, CONDITION, VERSION])?[0]?,
-            (_, "cas", pair) => pair?.1,
-            (_, "put" | "write", _) => &op.input,
-            _ => return None,
-        };
-        matches!(value, Value::Map(_) | Value::List(_)).then_some(value)
-    }
-
     /// The parts of written values that no result shows to be stored, each with the first operation that has it.
     #[doc(hidden)]
     pub fn unconfirmed_parts(&self) -> BTreeMap<&str, u32> {
         let history = self.history;
         let stores_values = matches!(self.entry.id, "register" | "cas-register" | "kv" | "map" | "versioned-kv");
         let all = (0..).zip(history.operations()).take_while(|_| stores_values);
-        let document = |(index, op)| Some((index, self.written_document(history.function(index as usize), op)?));
+        let document = |(index, op)| Some((index, written_document(self, history.function(index as usize), op)?));
         let written: Vec<(u32, &Value)> = all.filter_map(document).collect();
         let mut unseen: BTreeSet<&Value> = written.iter().map(|(_, value)| *value).collect();
         // A change may just repeat its input.
@@ -57,7 +45,7 @@ impl Prepared<'_> {
         let is_other_write = |(index, op): (usize, &Operation)| {
             matches!(history.function(index), "put" | "write")
                 && !op.input.is_nil()
-                && self.written_document("put", op).is_none()
+                && written_document(self, "put", op).is_none()
         };
         if unseen.iter().any(|value| value.as_list().is_some())
             && history.operations().iter().enumerate().any(is_other_write)
@@ -67,4 +55,16 @@ impl Prepared<'_> {
         let all = written.iter().rev().flat_map(|(index, value)| names(value).into_iter().map(|name| (name, *index)));
         all.filter(|(name, _)| !stored.contains(name)).collect()
     }
+}
+
+fn written_document<'o>(check: &Prepared<'_>, function: &str, op: &'o Operation) -> Option<&'o Value> {
+    let is_guarded = |input| named(input, CONDITION).or(named(input, VERSION)).is_some();
+    let value = match (check.entry.id, function, op.input.as_pair()) {
+        ("versioned-kv", _, Some((Value::Nil, _))) => return None,
+        ("versioned-kv", ..) if is_guarded(&op.input) => parts(&op.input, [CONTENT, CONDITION, VERSION])?[0]?,
+        (_, "cas", pair) => pair?.1,
+        (_, "put" | "write", _) => &op.input,
+        _ => return None,
+    };
+    matches!(value, Value::Map(_) | Value::List(_)).then_some(value)
 }

@@ -1,30 +1,38 @@
 //! A period of a recording as a history of its own, whose objects start in an unknown state.
 
-use super::excuses::{Admitted, weigh};
-use super::{Prepared, Query};
+use super::gaps::Allowed;
+use super::{Prepared, Query, younger};
 use crate::budget::Shrink;
 use crate::history::{
     Complete, Completion, Crossing, History, HistoryBuilder, OPEN, Period, Placement, Recording, Status, Value,
 };
 use crate::properties::{Object, PropertyEntry, TimeUse, linearizability};
-use crate::verdict::{Cause, CauseKind, Counterexample, Verdict};
+use crate::verdict::{Cause, Counterexample, Verdict};
 use std::collections::BTreeMap;
 
 const CROSSING: &str = "a change ran across `--since`, and the results may need it to take effect after it had returned; choose \
                         another start";
 
-impl Prepared<'_> {
+/// The check of one object in parts of its recording.
+pub(super) struct Periods<'c, 'h> {
+    pub(super) check: &'c Prepared<'h>,
+    pub(super) object: &'c Object,
+    pub(super) property: &'static PropertyEntry,
+}
+
+impl Periods<'_, '_> {
     /// The verdict on the results of an object within a period. Counterexamples refer to the whole history.
     /// `None` if they may only be due to what came before the period.
-    pub(super) fn within(&self, object: &Object, period: Period, property: &'static PropertyEntry) -> Option<Verdict> {
-        let (key, indices) = object;
-        let history = self.as_excerpt(key, excerpt(self.history, indices, period)?, period);
-        let mut verdict = self.judge_excerpt(&history, property)?;
+    pub(super) fn within(&self, period: Period) -> Option<Verdict> {
+        let (key, indices) = self.object;
+        let history = self.as_excerpt(excerpt(self.check.history, indices, period)?, period);
+        let mut verdict = self.judge_excerpt(&history)?;
         let Verdict::Violated(found) = &mut verdict else { return Some(verdict) };
 
         // The other levels of a counter need a number for its start.
-        let has_old_states = self.entry.holds_one_value() || self.entry.insertion().is_some();
-        let allows_for_start = self.can_resume() && (property.id == linearizability::ENTRY.id || has_old_states);
+        let has_old_states = self.check.entry.holds_one_value() || self.check.entry.insertion().is_some();
+        let allows_for_start =
+            self.check.can_resume() && (self.property.id == linearizability::ENTRY.id || has_old_states);
         if !allows_for_start || self.inserts_again(indices, &history) {
             return None;
         }
@@ -35,20 +43,21 @@ impl Prepared<'_> {
     }
 
     /// Gives the operations of one object within a period their recording.
-    fn as_excerpt(&self, key: &Value, operations: History, period: Period) -> History {
-        let whole = self.history.recording();
+    fn as_excerpt(&self, operations: History, period: Period) -> History {
+        let whole = self.check.history.recording();
         operations.recorded(Recording {
             is_excerpt: true,
             since: period.since.or(whole.since),
             start_deadline: whole.start_deadline.filter(|_| period.since.is_none()),
-            ..whole.of_keys([key])
+            ..whole.of_keys([&self.object.0])
         })
     }
 
-    fn judge_excerpt(&self, excerpt: &History, property: &'static PropertyEntry) -> Option<Verdict> {
-        let query = Query { model: Some(self.entry.id), options: &self.options, ..self.query.clone() };
-        let part = self.again(excerpt, &query).ok()?;
-        Some(weigh(&part, property, part.settle(property), Admitted::OldStates, |outcome| outcome).verdict)
+    fn judge_excerpt(&self, excerpt: &History) -> Option<Verdict> {
+        let query =
+            Query { model: Some(self.check.entry.id), options: &self.check.options, ..self.check.query.clone() };
+        let part = self.check.again(excerpt, &query).ok()?;
+        Some(part.verdict_allowing(self.property, Allowed::OldStates))
     }
 
     /// Whether an excerpt inserts an element that was also inserted before it. Older elements are taken to be different.
@@ -56,11 +65,11 @@ impl Prepared<'_> {
         let insertions = |history: &History, indices: &mut dyn Iterator<Item = u32>| {
             let mut counts: BTreeMap<Value, usize> = BTreeMap::new();
             indices
-                .filter_map(|index| self.inserted(history, index))
+                .filter_map(|index| younger::inserted(self.check, history, index))
                 .for_each(|it| *counts.entry(it).or_default() += 1);
             counts
         };
-        let all = insertions(self.history, &mut indices.iter().copied());
+        let all = insertions(self.check.history, &mut indices.iter().copied());
         insertions(excerpt, &mut (0..excerpt.len() as u32))
             .iter()
             .any(|(element, count)| all.get(element) > Some(count))
@@ -68,39 +77,35 @@ impl Prepared<'_> {
 
     /// An operation across the start of an excerpt counts as pending, so it explains its value long after it has returned. An
     /// object that holds is therefore checked again from the last such return on.
-    pub(super) fn after_crossing(
-        &self,
-        object: &Object,
-        property: &'static PropertyEntry,
-        verdict: Verdict,
-    ) -> Verdict {
-        let has_crossing = !self.history.recording().crossing.is_empty();
-        if !has_crossing || property.time == TimeUse::None || !matches!(verdict, Verdict::Holds(_)) {
+    pub(super) fn after_crossing(&self, verdict: Verdict) -> Verdict {
+        let has_crossing = !self.check.history.recording().crossing.is_empty();
+        if !has_crossing || self.property.time == TimeUse::None || !matches!(verdict, Verdict::Holds(_)) {
             return verdict;
         }
 
-        let changes = object.1.iter().filter(|&&index| self.model.only_reads(self.history, index) == Ok(false));
-        let last = changes.filter_map(|&index| crossing(self.history, index)).map(|end| end.ret).max();
-        let Some(since) = last.map(|last| last.saturating_add(self.history.skew()).saturating_add(1)) else {
+        let changes =
+            self.object.1.iter().filter(|&&index| self.check.model.only_reads(self.check.history, index) == Ok(false));
+        let last = changes.filter_map(|&index| crossing(self.check.history, index)).map(|end| end.ret).max();
+        let Some(since) = last.map(|last| last.saturating_add(self.check.history.skew()).saturating_add(1)) else {
             return verdict;
         };
 
-        let later = match self.custom {
-            None => self.within(object, Period { since: Some(since), until: None }, property),
-            Some(_) => self.pass_since(object, since, property),
+        let later = match self.check.custom {
+            None => self.within(Period { since: Some(since), until: None }),
+            Some(_) => self.pass_since(since),
         };
         match later {
             Some(Verdict::Holds(_)) => verdict,
             Some(later) if matches!(later, Verdict::Violated(_)) || later.limit().is_some() => later,
-            _ if self.custom.is_none() && self.holds_as_returned(object, property) => verdict,
-            _ => Verdict::Unknown(Cause { kind: CauseKind::MissingData, detail: CROSSING.to_owned() }),
+            _ if self.check.custom.is_none() && self.holds_as_returned() => verdict,
+            _ => Verdict::Unknown(Cause::missing_data(CROSSING)),
         }
     }
 
     /// Whether an object holds if each operation across the start took effect before its return.
-    fn holds_as_returned(&self, object: &Object, property: &'static PropertyEntry) -> bool {
-        let (history, mut builder) = (self.history, HistoryBuilder::new());
-        for &index in &object.1 {
+    fn holds_as_returned(&self) -> bool {
+        let (history, mut builder) = (self.check.history, HistoryBuilder::new());
+        for &index in &self.object.1 {
             builder.set_fields(history.fields(index as usize).clone());
             history.copy_to(&mut builder, index, |copy| {
                 if let Some(Crossing { ret, output }) = crossing(history, index) {
@@ -109,19 +114,21 @@ impl Prepared<'_> {
             });
         }
         let returned = builder.finish().with_inferred_processes(|name| is_inferred(history, name));
-        let returned = self.as_excerpt(&object.0, returned, Period::default());
-        matches!(self.judge_excerpt(&returned, property), Some(Verdict::Holds(_)))
+        let returned = self.as_excerpt(returned, Period::default());
+        matches!(self.judge_excerpt(&returned), Some(Verdict::Holds(_)))
     }
 
     /// The verdict on the results from a time on, if they hold. Operations keep their indices, by which a custom model may know them.
-    fn pass_since(&self, (key, indices): &Object, since: i64, property: &'static PropertyEntry) -> Option<Verdict> {
-        let kept = Vec::from_iter(indices.iter().copied().filter(|&index| !has_ended(self.history, index, since)));
-        let is_early = |index: &u32| self.history.time_ns(*index as usize).is_some_and(|(call, _)| call < since);
-        let mut history = self.history.clone();
+    fn pass_since(&self, since: i64) -> Option<Verdict> {
+        let (key, indices) = self.object;
+        let kept =
+            Vec::from_iter(indices.iter().copied().filter(|&index| !has_ended(self.check.history, index, since)));
+        let is_early = |index: &u32| self.check.history.time_ns(*index as usize).is_some_and(|(call, _)| call < since);
+        let mut history = self.check.history.clone();
         history.forget_outcomes(kept.iter().copied().filter(is_early));
 
-        let rest = self.variant(&history, vec![(key.clone(), kept)], self.model.clone());
-        let verdict = rest.judge_with(property, &*rest.model, Shrink::Off, &self.query.budget).verdict;
+        let rest = self.check.variant(&history, vec![(key.clone(), kept)], self.check.model.clone());
+        let verdict = rest.judge_with(self.property, &*rest.model, Shrink::Off, &self.check.query.budget).verdict;
         (!matches!(verdict, Verdict::Violated(_))).then_some(verdict)
     }
 }
@@ -143,14 +150,15 @@ fn is_inferred(history: &History, process: &str) -> bool {
 
 /// Some operations within a period. Positions are places in `indices`.
 ///
-/// Operations after the period stay as pending ones: if clocks differ, they may explain a result within it.
+/// Operations after the period stay as pending ones if clocks differ so much that they may explain a result within it.
 pub(super) fn excerpt(history: &History, indices: &[u32], period: Period) -> Option<History> {
+    let latest_call = period.until.map_or(OPEN, |until| until.saturating_add(history.skew()));
     let mut builder = HistoryBuilder::new();
     for (position, &index) in (0..).zip(indices) {
         let op = history.operation(index);
         let (call, ret) = history.time_ns(index as usize).unwrap_or((op.call, op.ret));
         let placement = period.place(call, ret);
-        if period.since.is_some_and(|since| has_ended(history, index, since)) {
+        if call > latest_call || period.since.is_some_and(|since| has_ended(history, index, since)) {
             continue;
         }
 

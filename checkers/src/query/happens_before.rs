@@ -5,9 +5,10 @@
 //! is real if all orders between its operations are causal; then the history is checked once more, with orders that are
 //! causal without exception. Otherwise, the next intervals lack one of the orders that are not.
 
-use super::clocks::{explained, is_violated};
+use super::clocks::explained;
 use super::{Prepared, Query, QueryError};
 use crate::history::{History, OPEN};
+use crate::key_verdicts::{Keys, Withheld};
 use crate::order::Digraph;
 use crate::properties::{self, TimeUse};
 use crate::verdict::{Cause, CauseKind, Counterexample, Outcome, Verdict};
@@ -50,8 +51,7 @@ impl HappensBefore {
     fn unless_unordered(&self, outcome: Outcome) -> Outcome {
         let Some(process) = &self.unordered else { return outcome };
         let detail = format!("the operations of {process} have times of several clocks, so their order is unknown");
-        let verdict = Verdict::Unknown(Cause { kind: CauseKind::MissingData, detail });
-        Outcome { verdict, violated: Vec::new(), ..outcome }
+        outcome.withholding(Keys::All, Withheld::Both, &detail)
     }
 
     /// The edges, and one from the call of each operation to its return.
@@ -164,7 +164,7 @@ impl Prepared<'_> {
             && let Some(found) = search.follow(&mut Vec::new(), &again)
         {
             // Without the order of a process, too much is allowed: a violation is real, but the property may not hold.
-            return Ok(if is_violated(&found) { found } else { order.unless_unordered(found) });
+            return Ok(if found.is_violated() { found } else { order.unless_unordered(found) });
         }
         let (kind, detail) = match &search.undecided {
             Some(_) => (
@@ -178,10 +178,7 @@ impl Prepared<'_> {
         };
         let cause = Cause { kind, detail: detail.to_owned() };
         let outcome = search.undecided.map_or_else(|| self.check(property), Ok)?;
-        Ok(match outcome.verdict {
-            Verdict::Unknown(_) => outcome,
-            _ => Outcome { verdict: Verdict::Unknown(cause), violated: Vec::new(), ..outcome },
-        })
+        Ok(outcome.revised(|verdicts| verdicts.withhold(Keys::All, Withheld::Both, cause)))
     }
 }
 
@@ -211,7 +208,7 @@ impl Search<'_> {
             let doubtful = self.order.doubtful(example, &intervals);
             let Some(&nearest) = doubtful.first() else {
                 let certain = self.order.certain(&example.operations, &intervals);
-                let outcome = check(&self.history.with_times(&certain)).filter(is_violated);
+                let outcome = check(&self.history.with_times(&certain)).filter(Outcome::is_violated);
                 let text = "the order of operations is the causal order, and not that of their times";
                 return outcome.map(|outcome| explained(outcome, text));
             };

@@ -14,33 +14,31 @@ struct Lives {
     deleted: u64,
 }
 
-impl Prepared<'_> {
-    /// The first row with two committed inserts, or an initial value and one, that no delete can separate.
-    pub(super) fn row_inserted_twice(&self) -> Option<&Value> {
-        let history = self.history;
-        if self.custom.is_some() || !history.steps().has_inserts {
-            return None;
-        }
-
-        // By the key of the operation, which is usually null, and that of the step.
-        let mut rows: BTreeMap<[&Value; 2], Lives> = BTreeMap::new();
-        for operation in history.operations() {
-            for step in steps(operation).unwrap_or_default() {
-                let Some((Action::Write, row, value)) = parts(step) else { continue };
-                let lives = rows.entry([&operation.key, row]).or_default();
-                lives.deleted += u64::from(value.is_nil());
-                lives.created += u64::from(is_insert(step) && operation.status == Status::Ok && !value.is_nil());
-            }
-        }
-
-        let is_init = |operation: &&Operation| history.functions().get(operation.function) == "init";
-        let init = history.operations().first().filter(is_init).map(|operation| &operation.input);
-        let stated = self.options.iter().rfind(|(name, _)| name == "initial").map(|(_, value)| value);
-        if let Some(Value::Map(initial)) = init.or(stated) {
-            for (row, _) in initial.iter().filter(|(_, value)| !value.is_nil()) {
-                rows.entry([&Value::Nil, row]).or_default().created += 1;
-            }
-        }
-        rows.into_iter().find(|(_, lives)| lives.created > lives.deleted + 1).map(|([_, row], _)| row)
+/// The first row with two committed inserts, or an initial value and one, that no delete can separate.
+pub(super) fn row_inserted_twice<'c>(check: &'c Prepared<'_>) -> Option<&'c Value> {
+    let history = check.history;
+    if check.custom.is_some() || !history.steps().has_inserts {
+        return None;
     }
+
+    // By the key of the operation, which is usually null, and that of the step.
+    let mut rows: BTreeMap<[&Value; 2], Lives> = BTreeMap::new();
+    for operation in history.operations() {
+        for step in steps(operation).unwrap_or_default() {
+            let Some((Action::Write, row, value)) = parts(step) else { continue };
+            let lives = rows.entry([&operation.key, row]).or_default();
+            lives.deleted += u64::from(value.is_nil());
+            lives.created += u64::from(is_insert(step) && operation.status == Status::Ok && !value.is_nil());
+        }
+    }
+
+    let is_init = |operation: &&Operation| history.functions().get(operation.function) == "init";
+    let init = history.operations().first().filter(is_init).map(|operation| &operation.input);
+    let stated = check.options.iter().rfind(|(name, _)| name == "initial").map(|(_, value)| value);
+    if let Some(Value::Map(initial)) = init.or(stated) {
+        for (row, _) in initial.iter().filter(|(_, value)| !value.is_nil()) {
+            rows.entry([&Value::Nil, row]).or_default().created += 1;
+        }
+    }
+    rows.into_iter().find(|(_, lives)| lives.created > lives.deleted + 1).map(|([_, row], _)| row)
 }

@@ -1,28 +1,24 @@
-//! Runs a query on a history: selects the model, splits the history by key, checks the parts in parallel, and combines
-//! the verdicts in order of the keys.
-//!
-//! [`Prepared::check`] has three steps:
-//!
-//! | step | what it does | modules |
-//! |---|---|---|
-//! | settle | runs the property's method from each possible start, or asks other levels | [`starts`], [`initial`], [`recorded`], [`lattice`] |
-//! | weigh excuses | withholds what a gap in the recording could explain | [`excuses`] |
-//! | conclude | names each anomaly, and makes its counterexample a proof | [`anomalies`], [`proof`] |
+//! Runs a query on a history: selects the model, and splits the history by key. [`decide`] has the way from there to the verdict.
 
+mod ambiguities;
 mod anomalies;
 mod clocks;
 mod custom;
+mod decide;
 mod digested;
 mod documents;
 mod excerpt;
-mod excuses;
 mod first_reads;
+mod gaps;
+#[doc(hidden)]
+pub mod guesses;
 mod happens_before;
 mod infer;
 mod initial;
 mod inserts;
 mod lattice;
 mod left_over;
+mod members;
 pub mod names;
 mod objects;
 mod promises;
@@ -46,10 +42,11 @@ mod younger;
 pub use clocks::{ClockBounds, Clocks};
 pub use custom::CustomModel;
 #[doc(hidden)]
-pub use excuses::OFFSETS;
-pub(crate) use excuses::unknown_change;
+pub use gaps::OFFSETS;
+pub(crate) use gaps::unknown_change;
 pub use happens_before::HappensBefore;
-pub use initial::separate_starts;
+#[doc(hidden)]
+pub use initial::OpenStart;
 #[doc(hidden)]
 pub use promises::{PromiseError, Promised, PromisedHistory};
 #[doc(hidden)]
@@ -66,16 +63,16 @@ use crate::history::{History, Value};
 use crate::isolation::IsolationAnalysis;
 use crate::models::store::{CONTENTS, Store, first_contents};
 use crate::models::{self, AnyModel, KeyModels, Model, ModelEntry, Options, Unsupported};
-use crate::properties::{
-    self, Decide, Object, PropertyEntry, Standing, Subject, invariants, linearizability, strongest,
-};
+use crate::properties::{self, Object, Standing, Subject, linearizability, strongest};
 use crate::suggest::{no_such, suggest};
 use crate::verdict::{Outcome, Verdict, Witness};
-use excuses::Admitted;
+use first_reads::FirstReads;
+use gaps::Allowed;
+use lattice::Level;
 use objects::{by_key, everything};
 use recheck::recheck;
 use recorded::Recorded;
-use rounds::decide_all;
+use rounds::{AFTER_VIOLATION, decide_all};
 use std::collections::BTreeMap;
 use std::fmt;
 use std::sync::{Arc, Mutex, OnceLock};
@@ -100,6 +97,9 @@ pub struct Query<'a> {
     /// Whether the initial state given by the model and its options is certain, even if the history does not state it.
     /// Otherwise a violation that a different initial state would explain is reported as unknown.
     pub start_is_known: bool,
+    /// Whether the history has only some keys of a larger one. A guess about all keys is then for the caller to try.
+    #[doc(hidden)]
+    pub is_partition: bool,
     /// Limits.
     pub budget: Budget,
 }
@@ -114,6 +114,7 @@ impl Default for Query<'_> {
             shrink: Shrink::Auto,
             fail_fast: false,
             start_is_known: false,
+            is_partition: false,
             budget: Budget::default(),
         }
     }
@@ -237,7 +238,7 @@ pub struct Prepared<'a> {
     objects: Vec<Object>,
     recorded: Recorded,
     /// How the keys of a running system seem to have started. The model starts them so.
-    first_reads: first_reads::FirstReads,
+    first_reads: FirstReads,
     starts: starts::Starts,
     /// Shared by all isolation levels; computed when the first of them is checked.
     transactions: OnceLock<Result<IsolationAnalysis<'a>, Unsupported>>,
@@ -287,9 +288,9 @@ pub(crate) fn prepare<'a>(history: &'a History, query: &'a Query<'a>) -> Result<
         prepared.recorded.spread_doubts(&prepared.objects);
     }
 
-    let mut own = prepared.redis_models(!prepared.is_start_open());
+    let mut own = prepared.commands().models(!prepared.is_start_open());
     if prepared.starts_unknown() && prepared.has_single_values() {
-        let (first_reads, mut warm) = prepared.resolve_starts(&|key| !own.contains_key(key), &query.budget);
+        let (first_reads, mut warm) = FirstReads::resolve(&prepared, &|key| !own.contains_key(key), &query.budget);
         prepared.first_reads = first_reads;
         own.append(&mut warm);
     }
@@ -332,32 +333,7 @@ impl Prepared<'_> {
     /// # Errors
     /// [`QueryError::UnknownProperty`].
     pub fn check(&self, property: &str) -> Result<Outcome, QueryError> {
-        self.check_admitting(property, Admitted::AllButSkew(None))
-    }
-
-    fn check_admitting(&self, property: &str, admitted: Admitted<'_>) -> Result<Outcome, QueryError> {
-        let property = properties::find(property).ok_or_else(|| QueryError::UnknownProperty {
-            name: property.into(),
-            known: properties::all().iter().map(|entry| entry.id).collect(),
-        })?;
-
-        let conclude = |outcome| self.conclude(property, self.unless_digested(outcome));
-        Ok(excuses::weigh(self, property, self.settle(property), admitted, conclude))
-    }
-
-    fn conclude(&self, property: &'static PropertyEntry, mut outcome: Outcome) -> Outcome {
-        // The counterexamples of these come from the checks of other levels.
-        let is_concluded = matches!(property.decide, Decide::Between(..) | Decide::Strongest);
-        if !is_concluded && let Verdict::Violated(examples) = &mut outcome.verdict {
-            let violations = examples.len();
-            for example in examples {
-                self.add_conclusion(property, example, violations);
-                self.complete_proof(property, example);
-                self.suggest_cause(example);
-                self.state_assumed_start(example);
-            }
-        }
-        outcome
+        self.check_allowing(property, Allowed::AllButSkew(None))
     }
 
     /// The operations of the object with this key; none if there is no such object.
@@ -385,80 +361,9 @@ impl Prepared<'_> {
 
     /// The same if the caller checks each level, given by its id.
     pub fn levels_by(&self, check: impl Fn(&'static str) -> Outcome) -> Vec<Standing> {
-        strongest::walk(self.history, check, |level| self.holds_at_a_glance(level))
-    }
-
-    /// Checks a property without the help of other levels.
-    fn decide(&self, property: &'static PropertyEntry, budget: &Budget) -> Outcome {
-        let outcome = self.judge(property, &*self.model, budget);
-        if matches!(property.decide, Decide::Strongest | Decide::Between(..) | Decide::History(_)) {
-            return outcome;
-        }
-        let has_unknown_start = self.starts_unknown() && property.id == linearizability::ENTRY.id;
-        let mut outcome =
-            match self.model.as_any().is::<KeyModels>() || self.starts_unknown() && self.has_single_values() {
-                true => self.unless_valid_if_empty(property, outcome, budget),
-                false if has_unknown_start && !self.is_store() => outcome,
-                false => self.with_another_start(property, outcome),
-            };
-        if let Verdict::Violated(examples) = &mut outcome.verdict {
-            examples.iter_mut().for_each(|example| self.add_premise(&self.first_reads, property.id, example));
-        }
-        let outcome = self.with_atomic_batches(outcome, budget);
-        self.as_recorded(self.without_later_aborts(property, outcome, budget), budget)
-    }
-
-    fn judge(&self, property: &'static PropertyEntry, model: &dyn AnyModel, budget: &Budget) -> Outcome {
-        let shrink = self.query.shrink;
-        let mut outcome = self.judge_with(property, model, shrink, budget);
-
-        let is_revised = self.starts_unknown() && property.id == linearizability::ENTRY.id;
-        let revised = is_revised.then(|| self.revised_model());
-        let model = revised.as_deref().unwrap_or(model);
-        let subject = Subject { history: self.history, model, objects: &self.objects, shrink };
-        let transactions = self.transactions.get().and_then(|analysis| analysis.as_ref().ok());
-        recheck(&mut outcome.verdict, property, &subject, transactions, &budget.stop);
-        outcome
-    }
-
-    fn judge_with(
-        &self,
-        property: &'static PropertyEntry,
-        model: &dyn AnyModel,
-        shrink: Shrink,
-        budget: &Budget,
-    ) -> Outcome {
-        let fail_fast = self.query.fail_fast;
-        let subject = Subject { history: self.history, model, objects: &self.objects, shrink };
-        let broken = |object: &Object| invariants::broken(&subject, object, property.id);
-        let is_linearizability = property.id == linearizability::ENTRY.id;
-        let verdicts = match property.decide {
-            _ if let Some(verdict) = self.of_transactions(property, budget) => vec![verdict],
-            _ if is_linearizability && self.starts_unknown() => self.linearize_from_any_start(&subject, budget),
-            Decide::EachObject(decide) => {
-                let decide = |object: &Object, share: &Budget| {
-                    broken(object).unwrap_or_else(|| decide(&subject.of_key(&object.0), object, share))
-                };
-                let separately = || decide_all(&self.objects, budget, fail_fast, decide);
-                match is_linearizability {
-                    true => linearizability::decide_together(&subject, budget, separately),
-                    false => separately(),
-                }
-            }
-            Decide::AllObjects(decide) => {
-                let broken = self.objects.iter().filter_map(broken).reduce(Verdict::and);
-                self.of_each(&broken.unwrap_or_else(|| decide(&subject, budget)))
-            }
-            Decide::Transactions(level) => match self.objects.iter().filter_map(broken).reduce(Verdict::and) {
-                Some(broken) => self.of_each(&broken),
-                None => self.single_operations(level, &subject, budget),
-            },
-            Decide::History(decide) => return self.of_all(property.id, decide(self.history)),
-            Decide::Strongest => vec![strongest::overall(&self.levels())],
-            Decide::Between(stronger, weaker) => return self.between(property, stronger, weaker),
-        };
-        let verdicts = self.objects.iter().zip(verdicts).map(|(object, it)| self.after_crossing(object, property, it));
-        self.outcome(property.id, verdicts.collect())
+        strongest::walk(self.history, check, |id| {
+            properties::find(id).is_some_and(|level| Level::of(self, level).holds_at_a_glance())
+        })
     }
 
     /// The same query on other objects, with another model. The operations of `history` have the same indices.
@@ -467,68 +372,41 @@ impl Prepared<'_> {
         Prepared { options, custom, ..Prepared::new(history, self.query, self.entry, model, objects) }
     }
 
-    /// The outcome of a verdict that is not about any one key.
-    fn of_all(&self, property: &'static str, verdict: Verdict) -> Outcome {
-        Outcome { verdict, partitions: self.objects.len(), ..self.outcome(property, Vec::new()) }
+    /// The same query on some of the keys, in ascending order.
+    fn only<'k>(&self, keys: impl IntoIterator<Item = &'k Value>) -> Prepared<'_> {
+        let places = keys.into_iter().filter_map(|key| self.objects.binary_search_by(|object| object.0.cmp(key)).ok());
+        self.variant(self.history, places.map(|at| self.objects[at].clone()).collect(), self.model.clone())
     }
 
-    /// Splits a verdict on all objects into one verdict for each object.
-    fn of_each(&self, verdict: &Verdict) -> Vec<Verdict> {
-        let of = |(at, (key, _)): (usize, &Object)| match verdict {
-            Verdict::Violated(found) => {
-                let here: Vec<_> = found.iter().filter(|found| found.partition == *key).cloned().collect();
-                if here.is_empty() { Verdict::Holds(Witness::default()) } else { Verdict::Violated(here) }
-            }
-            // The order is of all objects.
-            Verdict::Holds(witness) if at > 0 => {
-                Verdict::Holds(Witness { engine: witness.engine, ..Witness::default() })
-            }
-            verdict => verdict.clone(),
-        };
-        self.objects.iter().enumerate().map(of).collect()
+    /// The budget for trying a guess. A violation is already known, so hard objects must not delay the result.
+    fn budget_of_guess(&self) -> Budget {
+        self.query.budget.at_most(AFTER_VIOLATION)
     }
 
-    /// Combines the verdicts on the first objects.
-    fn outcome(&self, property: &'static str, verdicts: Vec<Verdict>) -> Outcome {
-        let mut outcome = Outcome {
-            verdict: Verdict::Holds(Witness::default()),
-            model: self.entry.id,
-            property,
-            partitions: verdicts.len(),
-            violated: Vec::new(),
-            unknown: Vec::new(),
-            operations: self.history.len(),
-            pending: self.history.pending(),
-            engines: BTreeMap::new(),
-        };
-        let mut all: Option<Verdict> = None;
-        for ((key, _), verdict) in self.objects.iter().zip(verdicts) {
-            let engine = match &verdict {
-                Verdict::Holds(witness) => Some(witness.engine),
-                Verdict::Violated(found) => found.first().map(|found| found.engine),
-                Verdict::Unknown(_) => None,
-            };
-            match &verdict {
-                Verdict::Violated(_) => outcome.violated.push(key.clone()),
-                Verdict::Unknown(_) => outcome.unknown.push(key.clone()),
-                Verdict::Holds(_) => {}
-            }
-            if let Some(engine) = engine {
-                *outcome.engines.entry(engine).or_default() += 1;
-            }
-            all = Some(match all {
-                None => verdict,
-                Some(all) => all.and(verdict),
-            });
-        }
-        outcome.verdict = all.unwrap_or(outcome.verdict);
-        outcome
+    /// Whether each object is one key or register.
+    fn has_single_values(&self) -> bool {
+        self.entry.holds_one_value() && self.query.per_key && !self.is_store()
     }
-}
 
-/// The verdict of an outcome on a history that we have made up, without what retries may explain.
-fn despite_retries(check: &Prepared<'_>, property: &'static PropertyEntry, outcome: Outcome) -> Verdict {
-    excuses::weigh(check, property, outcome, Admitted::Retries, |outcome| outcome).verdict
+    /// Whether its objects are groups of keys.
+    fn is_store(&self) -> bool {
+        self.model.as_any().is::<Store>()
+    }
+
+    /// Whether its objects give out each element once, as queues and stacks do.
+    fn is_queue(&self) -> bool {
+        self.entry.insertion().is_some() && !matches!(self.entry.family, "set" | "list")
+    }
+
+    fn has_transactions(&self) -> bool {
+        // What a `txn` of a custom model does is up to that model.
+        self.custom.is_none() && self.history.functions().iter().any(|name| name == "txn")
+    }
+
+    fn has_deletes(&self, indices: &[u32]) -> bool {
+        let delete = self.history.functions().find("delete").filter(|_| self.entry.family == "kv");
+        delete.is_some_and(|delete| indices.iter().any(|&index| self.history.operation(index).function == delete))
+    }
 }
 
 /// Whether a history is linearizable by a model that is not in the registry. See [`crate::check_model`].

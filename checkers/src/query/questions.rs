@@ -2,7 +2,7 @@
 //! holds only by a guess.
 
 use super::warnings::Caveat;
-use super::{Prepared, transactions};
+use super::{Prepared, first_reads, inserts, transactions};
 use crate::doubt::Doubt;
 use crate::explain::brief;
 use crate::history::{Action, OPEN, Operation, Status, Value};
@@ -15,11 +15,11 @@ impl Prepared<'_> {
     #[doc(hidden)]
     pub fn open_question(&self, property: &str) -> Option<Caveat> {
         let property = properties::find(property)?;
-        if let Some(reason) = self.untested().filter(|_| property.needs_results()) {
+        if let Some(reason) = untested(self).filter(|_| property.needs_results()) {
             return Some(Doubt::NothingTested.says(format!("{reason}, so nothing was tested")));
         }
 
-        if let Some(row) = self.row_inserted_twice().filter(|_| property.needs_results()) {
+        if let Some(row) = inserts::row_inserted_twice(self).filter(|_| property.needs_results()) {
             let text = format!("the row {} is inserted while it exists, and no delete explains that", brief(row));
             return Some(Doubt::RepeatedInsert.says(text));
         }
@@ -30,7 +30,7 @@ impl Prepared<'_> {
             return Some(Doubt::EqualTimes.says(text));
         }
 
-        self.splits_transactions(property).then(|| {
+        splits_transactions(self, property).then(|| {
             let text =
                 format!("it holds for single steps, but {} does not see whether a transaction is atomic", property.id);
             Doubt::SplitTransactions.says(text)
@@ -44,86 +44,86 @@ impl Prepared<'_> {
         let is_then = |op: &Operation| op.call == first.call && (op.ret == first.call || op.ret == OPEN);
         is_then(first) && rest.iter().all(is_then) && rest.iter().any(|op| op.process != first.process)
     }
+}
 
-    fn splits_transactions(&self, property: &PropertyEntry) -> bool {
-        let has_several_steps = |index| self.history.steps().of(index).is_some_and(|steps| steps.len() > 1);
-        property.weaker.is_some()
-            && transactions::level_of(property).is_none()
-            && self.has_transactions()
-            && (0..self.history.len()).any(has_several_steps)
-    }
+fn splits_transactions(check: &Prepared<'_>, property: &PropertyEntry) -> bool {
+    let has_several_steps = |index| check.history.steps().of(index).is_some_and(|steps| steps.len() > 1);
+    property.weaker.is_some()
+        && transactions::level_of(property).is_none()
+        && check.has_transactions()
+        && (0..check.history.len()).any(has_several_steps)
+}
 
-    /// Why the history tests nothing, if so.
-    fn untested(&self) -> Option<&'static str> {
-        if self.observes_nothing() {
-            Some(if self.keys().any(|key| self.resolving_read(key).is_some()) {
-                "each read only resolved the start of its key"
-            } else if self.keys().any(|key| self.redis_model(key).is_some()) {
-                "no result could have been wrong"
-            } else {
-                "no read returned"
-            })
-        } else if self.has_no_values() {
-            Some("no write and no read has a value")
+/// Why the history tests nothing, if so.
+fn untested(check: &Prepared<'_>) -> Option<&'static str> {
+    if observes_nothing(check) {
+        Some(if check.keys().any(|key| first_reads::resolving_read(check, key).is_some()) {
+            "each read only resolved the start of its key"
+        } else if check.keys().any(|key| check.redis_model(key).is_some()) {
+            "no result could have been wrong"
         } else {
-            self.stays_empty().then_some("no write succeeded and every read found nothing")
+            "no read returned"
+        })
+    } else if has_no_values(check) {
+        Some("no write and no read has a value")
+    } else {
+        stays_empty(check).then_some("no write succeeded and every read found nothing")
+    }
+}
+
+fn returned<'c>(check: &'c Prepared<'_>) -> impl Iterator<Item = (u32, &'c Operation)> {
+    (0..).zip(check.history.operations()).filter(|(_, op)| op.status == Status::Ok)
+}
+
+/// Whether changes returned, but no operation that shows the state.
+fn observes_nothing(check: &Prepared<'_>) -> bool {
+    let history = check.history;
+    let has_result = |name: &str| check.entry.function(name).is_none_or(|function| function.has_result());
+    let has_result: Vec<bool> = history.functions().iter().map(has_result).collect();
+    let observes = |(index, op): (u32, &Operation)| match history.steps().of(index as usize) {
+        Some(steps) => steps.iter().any(|step| step.action == Action::Read),
+        None => {
+            if let Some(model) = check.redis_model(&op.key) {
+                return model.is_test(history, index);
+            }
+            has_result[op.function as usize]
+                && first_reads::resolving_read(check, &op.key) != Some(index)
+                && (!op.output.is_nil()
+                    || check.model.cold().only_reads(history, index).unwrap_or(!history.is_cache_key(&op.key)))
         }
-    }
+    };
+    // Locks are tested by the order of their changes alone.
+    let has_reads = check.entry.functions.iter().any(|function| function.has_result());
+    let mut returned = returned(check).peekable();
+    has_reads && !check.recorded.interpretation.checks_results && returned.peek().is_some() && !returned.any(observes)
+}
 
-    fn returned(&self) -> impl Iterator<Item = (u32, &Operation)> {
-        (0..).zip(self.history.operations()).filter(|(_, op)| op.status == Status::Ok)
-    }
+/// Whether keys or registers were written, but the recorder has lost all values. Every read of null is then valid.
+fn has_no_values(check: &Prepared<'_>) -> bool {
+    let has_writes = check.history.functions().iter().any(|name| matches!(name, "put" | "write"));
+    let mut all = check.history.operations().iter().chain(check.history.failures());
+    check.has_single_values() && has_writes && all.all(|op| op.input.is_nil() && op.output.is_nil())
+}
 
-    /// Whether changes returned, but no operation that shows the state.
-    fn observes_nothing(&self) -> bool {
-        let history = self.history;
-        let has_result = |name: &str| self.entry.function(name).is_none_or(|function| function.has_result());
-        let has_result: Vec<bool> = history.functions().iter().map(has_result).collect();
-        let observes = |(index, op): (u32, &Operation)| match history.steps().of(index as usize) {
-            Some(steps) => steps.iter().any(|step| step.action == Action::Read),
-            None => {
-                if let Some(model) = self.redis_model(&op.key) {
-                    return model.is_test(history, index);
-                }
-                has_result[op.function as usize]
-                    && self.resolving_read(&op.key) != Some(index)
-                    && (!op.output.is_nil()
-                        || self.model.cold().only_reads(history, index).unwrap_or(!history.is_cache_key(&op.key)))
-            }
-        };
-        // Locks are tested by the order of their changes alone.
-        let has_reads = self.entry.functions.iter().any(|function| function.has_result());
-        let mut returned = self.returned().peekable();
-        has_reads && !self.recorded.readings.checks_results && returned.peek().is_some() && !returned.any(observes)
-    }
+/// Whether the only responses are refusals and reads that found nothing, as those of a store that is down may be.
+fn stays_empty(check: &Prepared<'_>) -> bool {
+    let history = check.history;
+    let refused = BTreeSet::from_iter(&check.recorded.refused);
+    // A read of 0 may have found what a write without a response wrote.
+    let pending = history.operations().iter().filter(|op| op.status != Status::Ok && !op.input.is_nil());
+    let written: BTreeSet<&Value> = pending.map(|op| &op.input).filter(|input| is_empty(input)).collect();
+    let is_nothing = |value: &Value| is_empty(value) && !written.contains(value);
 
-    /// Whether keys or registers were written, but the recorder has lost all values. Every read of null is then valid.
-    fn has_no_values(&self) -> bool {
-        let has_writes = self.history.functions().iter().any(|name| matches!(name, "put" | "write"));
-        let mut all = self.history.operations().iter().chain(self.history.failures());
-        self.has_single_values() && has_writes && all.all(|op| op.input.is_nil() && op.output.is_nil())
-    }
-
-    /// Whether the only responses are refusals and reads that found nothing, as those of a store that is down may be.
-    fn stays_empty(&self) -> bool {
-        let history = self.history;
-        let refused = BTreeSet::from_iter(&self.recorded.refused);
-        // A read of 0 may have found what a write without a response wrote.
-        let pending = history.operations().iter().filter(|op| op.status != Status::Ok && !op.input.is_nil());
-        let written: BTreeSet<&Value> = pending.map(|op| &op.input).filter(|input| is_empty(input)).collect();
-        let is_nothing = |value: &Value| is_empty(value) && !written.contains(value);
-
-        let finds_nothing = |(index, op): (u32, &Operation)| match history.steps().of(index as usize) {
-            Some(steps) => {
-                let mut read = op.output.as_list().unwrap_or_default().iter().filter_map(|step| step.as_list()?.last());
-                steps.iter().all(|step| step.action == Action::Read) && read.all(is_nothing)
-            }
-            None if refused.contains(&index) => true,
-            None => is_nothing(&op.output) && self.model.cold().only_reads(history, index).unwrap_or(false),
-        };
-        let mut returned = self.returned().peekable();
-        returned.peek().is_some() && returned.all(finds_nothing)
-    }
+    let finds_nothing = |(index, op): (u32, &Operation)| match history.steps().of(index as usize) {
+        Some(steps) => {
+            let mut read = op.output.as_list().unwrap_or_default().iter().filter_map(|step| step.as_list()?.last());
+            steps.iter().all(|step| step.action == Action::Read) && read.all(is_nothing)
+        }
+        None if refused.contains(&index) => true,
+        None => is_nothing(&op.output) && check.model.cold().only_reads(history, index).unwrap_or(false),
+    };
+    let mut returned = returned(check).peekable();
+    returned.peek().is_some() && returned.all(finds_nothing)
 }
 
 /// Whether a value is what the models answer before any change.

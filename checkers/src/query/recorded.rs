@@ -5,10 +5,11 @@
 //! - If clients record a value only when the call returns, a call that never returned wrote an unknown value.
 //! - A `drain` is a loop of dequeues. The model takes it for one step, which is only right if nothing ran beside it.
 
-use super::results::{Doubt, Readings, Trial, Unread};
-use super::{Prepared, Query, prepare, shapes};
+use super::results::{Interpretation, Question, Trial, Unread};
+use super::{Prepared, Query, first_reads, prepare, shapes, spelling};
 use crate::budget::Budget;
 use crate::history::{History, Operation, Status, Value};
+use crate::key_verdicts::{Keys, Withheld};
 use crate::models::{self, ModelEntry, Options};
 use crate::order::Sort;
 use crate::properties::{self, Object, invariants};
@@ -20,9 +21,9 @@ use std::sync::OnceLock;
 pub(super) struct Recorded {
     /// Changes that were refused.
     pub(super) refused: Vec<u32>,
-    pub(super) readings: Readings,
+    pub(super) interpretation: Interpretation,
     /// Computed for the first violation.
-    mismatch: OnceLock<Option<Doubt>>,
+    mismatch: OnceLock<Option<Question>>,
     /// By key, in ascending order: why a violation may be none.
     doubts: Vec<(Value, String)>,
     /// The same for violations that depend on the order of operations.
@@ -48,6 +49,7 @@ impl Recorded {
         let mut writes_null = vec![false; docs.len()];
         let may_refuse = models::may_refuse(options, history);
         let refuses: Vec<bool> = history.functions().iter().map(|name| may_refuse && entry.can_refuse(name)).collect();
+        let refuses_with_words = models::states_refusals(options);
         // The `add` of a set may have a result.
         let add = history.functions().find("add");
         for (index, op) in (0..)
@@ -59,13 +61,16 @@ impl Recorded {
                 (Status::Info, _) if op.input.is_nil() && takes_value(op) => blank.push(index),
                 (Status::Ok, Value::Bool(false)) if refuses[op.function as usize] => recorded.refused.push(index),
                 _ if !is_change(op) => {}
+                (Status::Ok, output) if refuses_with_words && models::may_be_refusal(output) && *output != op.input => {
+                    recorded.refused.push(index);
+                }
                 (Status::Ok, output) if !is_acknowledgment(output) && *output != op.input => answered.push(index),
                 _ => {}
             }
         }
         blank.retain(|&index| !writes_null[history.operation(index).function as usize]);
-        recorded.readings = Readings::new(history, entry, options, &answered);
-        let stores_results = recorded.readings.stores_results;
+        recorded.interpretation = Interpretation::new(history, entry, options, &answered);
+        let stores_results = recorded.interpretation.stores_results;
         let is_void = |index: &u32| recorded.refused.binary_search(index).is_ok() || blank.binary_search(index).is_ok();
         let is_plain = recorded.refused.is_empty() && blank.is_empty() && !stores_results;
         let drain = history.functions().find("drain");
@@ -112,121 +117,113 @@ fn concurrent_drain(history: &History, indices: &[u32], drain: u32) -> Option<St
 }
 
 impl Prepared<'_> {
-    /// The outcome with everything that the recording says, given the one without the results of changes.
-    pub(super) fn as_recorded(&self, outcome: Outcome, budget: &Budget) -> Outcome {
-        let readings = &self.recorded.readings;
-        let is_violated = |outcome: &Outcome| matches!(outcome.verdict, Verdict::Violated(_));
-        let excuse = readings.unread.iter().find(|unread| unread.may_excuse).map(|unread| &unread.doubt);
-        if is_violated(&outcome)
-            && let Some(lenient) = readings.lenient.as_ref().filter(|_| excuse.is_none())
-        {
-            // What the lenient reading refuses, the stricter one does too.
-            let decide = |other: &Prepared<'_>| Some(other.decide(properties::find(outcome.property)?, budget));
-            let keys = outcome.violated.clone();
-            let other = self.reading(lenient, lenient.values[0], decide).flatten().filter(is_violated);
-            return other.unwrap_or_else(|| outcome.excusing(&keys, &lenient.doubt.detail));
-        }
-        if is_violated(&outcome)
-            && let Some(doubt) = excuse.or_else(|| self.mismatch())
-        {
-            let keys = outcome.violated.clone();
-            return outcome.excusing(&keys, &doubt.detail);
-        }
-        let mut outcome = self.doubting_tied_keys(outcome).doubting(&self.recorded.doubts);
-        if !outcome.is_by_invariants() {
-            outcome = outcome.doubting(&self.recorded.order_doubts);
-        }
-        if !matches!(outcome.verdict, Verdict::Holds(_)) {
-            return outcome;
-        }
-        match (readings.unread.iter().find(|unread| unread.may_hide), &readings.trial) {
-            (Some(Unread { doubt, .. }), _) => {
-                outcome.undecided(doubt, vec![self.history.operation(doubt.example).key.clone()])
-            }
-            (None, Some(trial)) => self.tried(trial, outcome, budget),
-            (None, None) => outcome,
-        }
-    }
-
-    /// Asks something of the history under one of the stricter readings.
-    pub(super) fn reading<T>(&self, trial: &Trial, value: &str, ask: impl FnOnce(&Prepared<'_>) -> T) -> Option<T> {
-        let entry = models::find(trial.model)?;
-        let kept = self.query.options.iter().filter(|option| entry.id == self.entry.id || entry.has_option(&option.0));
-        let options: Vec<_> = kept.cloned().chain([(trial.option.to_owned(), Value::str(value))]).collect();
-        let query = Query { model: Some(entry.id), options: &options, ..self.query.clone() };
-        Some(ask(&prepare(self.history, &query).ok()?))
-    }
-
-    /// A violation of several keys together is in doubt if any of them is.
-    fn doubting_tied_keys(&self, outcome: Outcome) -> Outcome {
-        let Verdict::Violated(examples) = &outcome.verdict else { return outcome };
-        let mut doubts = Vec::new();
-        for example in examples.iter().filter(|example| example.engine == properties::linearizability::TIED_KEYS) {
-            let is_involved =
-                |key: &Value| example.operations.iter().any(|&index| self.history.operation(index).key == *key);
-            let doubt =
-                self.recorded.doubts.iter().chain(&self.recorded.order_doubts).find(|(key, _)| is_involved(key));
-            doubts.extend(doubt.map(|(_, detail)| (example.partition.clone(), detail.clone())));
-        }
-        outcome.doubting(&doubts)
-    }
-
-    /// The outcome under a stricter reading, given one that holds.
-    fn tried(&self, trial: &Trial, outcome: Outcome, budget: &Budget) -> Outcome {
-        let decide = |stricter: &Prepared<'_>| Some(stricter.decide(properties::find(outcome.property)?, budget));
-        let others: Vec<Outcome> =
-            trial.values.iter().filter_map(|value| self.reading(trial, value, decide)?).collect();
-        let undecided = others.iter().filter(|other| !matches!(other.verdict, Verdict::Violated(_)));
-        match undecided.min_by_key(|other| matches!(other.verdict, Verdict::Unknown(_))) {
-            // The property is not about such results.
-            Some(Outcome { verdict: Verdict::Unknown(Cause { kind: CauseKind::Unsupported, .. }), .. })
-                if outcome.property != "linearizable" =>
-            {
-                outcome
-            }
-            Some(other) => Outcome { model: outcome.model, ..other.clone() },
-            None => outcome
-                .undecided(&trial.doubt, others.into_iter().next().map(|other| other.violated).unwrap_or_default()),
-        }
-    }
-
-    /// Why a violation may be due to the way in which reads are recorded.
-    fn mismatch(&self) -> Option<&Doubt> {
-        let readings = &self.recorded.readings;
-        let find = || {
-            let stores_results = readings.stores_results || readings.checks_results;
-            let initial = Options(&self.options).value("initial");
-            let start =
-                |key: &Value| self.resolving_read(key).map_or(&initial, |read| &self.history.operation(read).output);
-            (!readings.is_tolerant && !self.history.recording().is_cache).then(|| {
-                shapes::mismatch(self.history, self.entry.id, &start, stores_results).or_else(|| self.ambiguous_count())
-            })?
-        };
-        self.recorded.mismatch.get_or_init(find).as_ref()
-    }
-
-    /// The operation that the detail of an unknown verdict is about, if it is about a result that the model does not read.
-    pub fn doubted_operation(&self, detail: &str) -> Option<u32> {
-        let readings = &self.recorded.readings;
-        let doubts = readings
-            .unread
-            .iter()
-            .map(|unread| &unread.doubt)
-            .chain(readings.trial.iter().chain(&readings.lenient).map(|trial| &trial.doubt));
-        let mut doubts = doubts.chain(self.recorded.mismatch.get().into_iter().flatten());
-        doubts.find(|doubt| doubt.detail == detail).map(|doubt| doubt.example)
-    }
-
     /// Why no property holds for certain, if the history has results that the model does not read.
     pub fn unread_results(&self) -> Option<&str> {
-        self.recorded.readings.unread.iter().find(|unread| unread.may_hide).map(|unread| &*unread.doubt.detail)
+        self.recorded.interpretation.unread.iter().find(|unread| unread.may_hide).map(|unread| &*unread.question.detail)
     }
 }
 
+/// The outcome with everything that the recording says, given the one without the results of changes.
+pub(super) fn as_recorded(check: &Prepared<'_>, outcome: Outcome, budget: &Budget) -> Outcome {
+    let Recorded { interpretation, doubts, order_doubts, .. } = &check.recorded;
+    if outcome.is_violated() {
+        let unread = interpretation.unread.iter().find(|unread| unread.may_excuse).map(|unread| &unread.question);
+        if let Some(lenient) = interpretation.lenient.as_ref().filter(|_| unread.is_none()) {
+            // What the lenient reading refuses, the stricter one does too.
+            let decide = |other: &Prepared<'_>| Some(other.decide(properties::find(outcome.property)?, budget));
+            let other = reading(check, lenient, lenient.values[0], decide).flatten().filter(Outcome::is_violated);
+            return other.unwrap_or_else(|| outcome.asking(&lenient.question, Keys::All, Withheld::Violations));
+        }
+        if let Some(question) = unread.or_else(|| mismatch(check)) {
+            return outcome.asking(question, Keys::All, Withheld::Violations);
+        }
+    }
+
+    let mut outcome = doubting_tied_keys(check, outcome).doubting(doubts);
+    if !outcome.is_by_invariants() {
+        outcome = outcome.doubting(order_doubts);
+    }
+    if !matches!(outcome.verdict, Verdict::Holds(_)) {
+        return outcome;
+    }
+
+    match (interpretation.unread.iter().find(|unread| unread.may_hide), &interpretation.trial) {
+        (Some(Unread { question, .. }), _) => {
+            let key = &check.history.operation(question.example).key;
+            outcome.asking(question, Keys::Only(std::slice::from_ref(key)), Withheld::Passes)
+        }
+        (None, Some(trial)) => tried(check, trial, outcome, budget),
+        (None, None) => outcome,
+    }
+}
+
+/// Asks something of the history under one of the stricter readings.
+pub(super) fn reading<T>(
+    check: &Prepared<'_>,
+    trial: &Trial,
+    value: &str,
+    ask: impl FnOnce(&Prepared<'_>) -> T,
+) -> Option<T> {
+    let entry = models::find(trial.model)?;
+    let kept = check.query.options.iter().filter(|option| entry.id == check.entry.id || entry.has_option(&option.0));
+    let options: Vec<_> = kept.cloned().chain([(trial.option.to_owned(), Value::str(value))]).collect();
+    let query = Query { model: Some(entry.id), options: &options, ..check.query.clone() };
+    Some(ask(&prepare(check.history, &query).ok()?))
+}
+
+/// A violation of several keys together is in doubt if any of them is.
+fn doubting_tied_keys(check: &Prepared<'_>, outcome: Outcome) -> Outcome {
+    let Verdict::Violated(examples) = &outcome.verdict else { return outcome };
+    let mut doubts = Vec::new();
+    for example in examples.iter().filter(|example| example.engine == properties::linearizability::TIED_KEYS) {
+        let is_involved =
+            |key: &Value| example.operations.iter().any(|&index| check.history.operation(index).key == *key);
+        let doubt = check.recorded.doubts.iter().chain(&check.recorded.order_doubts).find(|(key, _)| is_involved(key));
+        doubts.extend(doubt.map(|(_, detail)| (example.partition.clone(), detail.clone())));
+    }
+    outcome.doubting(&doubts)
+}
+
+/// The outcome under a stricter reading, given one that holds.
+fn tried(check: &Prepared<'_>, trial: &Trial, outcome: Outcome, budget: &Budget) -> Outcome {
+    let decide = |stricter: &Prepared<'_>| Some(stricter.decide(properties::find(outcome.property)?, budget));
+    let others: Vec<Outcome> = trial.values.iter().filter_map(|value| reading(check, trial, value, decide)?).collect();
+    let undecided = others.iter().filter(|other| !matches!(other.verdict, Verdict::Violated(_)));
+    match undecided.min_by_key(|other| matches!(other.verdict, Verdict::Unknown(_))) {
+        // The property is not about such results.
+        Some(Outcome { verdict: Verdict::Unknown(Cause { kind: CauseKind::Unsupported, .. }), .. })
+            if outcome.property != "linearizable" =>
+        {
+            outcome
+        }
+        Some(other) => Outcome { model: outcome.model, ..other.clone() },
+        None => {
+            let keys = others.first().map_or(&[][..], |other| &other.violated);
+            outcome.asking(&trial.question, Keys::Only(keys), Withheld::Passes)
+        }
+    }
+}
+
+/// Why a violation may be due to the way in which reads are recorded.
+fn mismatch<'c>(check: &'c Prepared<'_>) -> Option<&'c Question> {
+    let readings = &check.recorded.interpretation;
+    let find = || {
+        let stores_results = readings.stores_results || readings.checks_results;
+        let initial = Options(&check.options).value("initial");
+        let start = |key: &Value| {
+            first_reads::resolving_read(check, key).map_or(&initial, |read| &check.history.operation(read).output)
+        };
+        (!readings.is_tolerant && !check.history.recording().is_cache).then(|| {
+            shapes::mismatch(check.history, check.entry.id, &start, stores_results)
+                .or_else(|| spelling::ambiguous_count(check))
+        })?
+    };
+    check.recorded.mismatch.get_or_init(find).as_ref()
+}
+
 impl Outcome {
-    fn undecided(self, doubt: &Doubt, unknown: Vec<Value>) -> Self {
-        let cause = Cause { kind: CauseKind::MissingData, detail: doubt.detail.clone() };
-        Self { verdict: Verdict::Unknown(cause), unknown, ..self }
+    fn asking(self, question: &Question, keys: Keys<'_>, what: Withheld) -> Self {
+        Self { quoted_operation: Some(question.example), ..self.withholding(keys, what, &question.detail) }
     }
 
     /// Whether invariants alone show the violation, if there is one.
@@ -239,6 +236,6 @@ impl Outcome {
             return self;
         };
         let keys: Vec<Value> = doubts.iter().map(|(key, _)| key.clone()).collect();
-        self.excusing(&keys, detail)
+        self.withholding(Keys::Only(&keys), Withheld::Violations, detail)
     }
 }

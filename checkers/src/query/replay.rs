@@ -1,7 +1,7 @@
 //! The linearization of a history, and the replay of an object: its operations with the state after each, as far as a
 //! linearization gets.
 
-use super::Prepared;
+use super::{Prepared, recorded};
 use crate::budget::{Budget, Meter, Shrink};
 use crate::history::Value;
 use crate::models::{Transitions, prefixes};
@@ -58,10 +58,10 @@ impl Prepared<'_> {
         budget: &Budget,
     ) -> Result<T, Verdict> {
         // The order must also explain the results that the check has tried to read.
-        if let Some(trial) = &self.recorded.readings.trial {
+        if let Some(trial) = &self.recorded.interpretation.trial {
             let mut failures = Vec::new();
             for value in trial.values {
-                match self.reading(trial, value, |stricter| stricter.linearize_by(method, budget)) {
+                match recorded::reading(self, trial, value, |stricter| stricter.linearize_by(method, budget)) {
                     Some(Ok(order)) => return Ok(order),
                     Some(Err(verdict)) => failures.push(verdict),
                     None => {}

@@ -26,12 +26,12 @@ const UNCHECKED: &str = "the model option `results=unchecked`";
 
 /// Why a verdict is unknown and what settles it, with the operation that shows it.
 #[derive(Clone)]
-pub(super) struct Doubt {
+pub(super) struct Question {
     pub(super) example: u32,
     pub(super) detail: String,
 }
 
-impl Doubt {
+impl Question {
     pub(super) fn new(history: &History, example: u32, text: &str) -> Self {
         Self { example, detail: format!("`{}`: {text}", words(history, example)) }
     }
@@ -42,19 +42,19 @@ pub(super) struct Trial {
     pub(super) model: &'static str,
     pub(super) option: &'static str,
     pub(super) values: &'static [&'static str],
-    pub(super) doubt: Doubt,
+    pub(super) question: Question,
 }
 
 /// Something that the model does not read, although it may matter.
 pub(super) struct Unread {
-    pub(super) doubt: Doubt,
+    pub(super) question: Question,
     /// Whether it may explain a violation, and whether it may hide one.
     pub(super) may_excuse: bool,
     pub(super) may_hide: bool,
 }
 
 #[derive(Default)]
-pub(super) struct Readings {
+pub(super) struct Interpretation {
     /// For each function whose results the model does not check, the first operation with one.
     pub(super) unchecked: Vec<u32>,
     /// Whether writes are taken to have stored what they returned, rather than what they were called with.
@@ -75,10 +75,10 @@ struct Inquiry<'a> {
     history: &'a History,
     entry: &'static ModelEntry,
     options: &'a mut Vec<(String, Value)>,
-    found: Readings,
+    found: Interpretation,
 }
 
-impl Readings {
+impl Interpretation {
     /// `answered` are the changes that have a result, although the model's function has none.
     pub(super) fn new(
         history: &History,
@@ -141,19 +141,19 @@ impl<'a> Inquiry<'a> {
              `{option}={otherwise}`",
             values[0]
         );
-        let doubt = Doubt::new(self.history, example, &text);
-        self.found.trial.get_or_insert(Trial { model: self.entry.id, option, values, doubt });
+        let question = Question::new(self.history, example, &text);
+        self.found.trial.get_or_insert(Trial { model: self.entry.id, option, values, question });
     }
 
     /// Doubts any verdict.
     fn doubt(&mut self, example: u32, text: &str) {
-        let doubt = Doubt::new(self.history, example, text);
-        self.found.unread.push(Unread { doubt, may_excuse: true, may_hide: true });
+        let question = Question::new(self.history, example, text);
+        self.found.unread.push(Unread { question, may_excuse: true, may_hide: true });
     }
 
     fn excuse(&mut self, example: u32, text: &str) {
-        let doubt = Doubt::new(self.history, example, text);
-        self.found.unread.push(Unread { doubt, may_excuse: true, may_hide: false });
+        let question = Question::new(self.history, example, text);
+        self.found.unread.push(Unread { question, may_excuse: true, may_hide: false });
     }
 
     /// Reads the results of writes or additions. Returns one of them if they stay unchecked.
@@ -185,9 +185,9 @@ impl<'a> Inquiry<'a> {
                     "if {result} is the new version of the key, the history is violated; state it with `--model versioned-kv`, \
                      or set the model option `results=ignored`"
                 );
-                let doubt = Doubt::new(self.history, first, &text);
+                let question = Question::new(self.history, first, &text);
                 self.found.trial =
-                    Some(Trial { model: "versioned-kv", option: "versions", values: &["increasing"], doubt });
+                    Some(Trial { model: "versioned-kv", option: "versions", values: &["increasing"], question });
             }
             Reading::Other => return Some(first),
         }
@@ -268,8 +268,8 @@ impl<'a> Inquiry<'a> {
             "the model {model} does not check the results of `{name}`. {}; if they do not matter, set {UNCHECKED}",
             advice.unwrap_or_else(|| "A model of your own can".to_owned())
         );
-        let doubt = Doubt::new(self.history, error.map_or(first, |(index, _)| index), &text);
-        self.found.unread.push(Unread { doubt, may_excuse, may_hide: true });
+        let question = Question::new(self.history, error.map_or(first, |(index, _)| index), &text);
+        self.found.unread.push(Unread { question, may_excuse, may_hide: true });
     }
 
     fn versions(&mut self) {
@@ -294,8 +294,9 @@ impl<'a> Inquiry<'a> {
         if let Some(example) = survey.foreign {
             let text = "that is the revision of a change of another key. If reads return the revision of the whole store, set \
                         the model option `versions=ignored`; if they return that of their key, `versions=increasing`";
-            let doubt = Doubt::new(self.history, example, text);
-            self.found.lenient = Some(Trial { model: self.entry.id, option: "versions", values: &["ignored"], doubt });
+            let question = Question::new(self.history, example, text);
+            self.found.lenient =
+                Some(Trial { model: self.entry.id, option: "versions", values: &["ignored"], question });
         }
         if let Some(example) = survey.from_zero {
             let text = "0 stands for an absent key. If versions begin at 0, give their fields roles and set `first-version = 0` \
@@ -318,8 +319,8 @@ impl<'a> Inquiry<'a> {
         if let Some(example) = survey.unversioned.filter(|_| !self.found.is_tolerant) {
             let text = "no operation has a version. If a field has it, such as one that never changes, set `roles.FIELD = \
                         \"version\"` or \"if-version\" in [history]; otherwise set the model option `versions=ignored`";
-            let doubt = Doubt::new(self.history, example, text);
-            self.found.unread.push(Unread { doubt, may_excuse: false, may_hide: true });
+            let question = Question::new(self.history, example, text);
+            self.found.unread.push(Unread { question, may_excuse: false, may_hide: true });
         }
     }
 
@@ -371,8 +372,8 @@ impl<'a> Inquiry<'a> {
         if let Some((example, _)) = stores.find(|(_, op)| is_ambiguous(&op.input)) {
             let text = "the model map can't tell this value from a result with a flag, from `[old, new]` or from an \
                         acknowledgment; record the values in another form, or write a model of your own (docs/models.md)";
-            let doubt = Doubt::new(self.history, example, text);
-            self.found.unread.push(Unread { doubt, may_excuse: true, may_hide: true });
+            let question = Question::new(self.history, example, text);
+            self.found.unread.push(Unread { question, may_excuse: true, may_hide: true });
         }
     }
 
@@ -413,9 +414,9 @@ impl<'a> Inquiry<'a> {
         let example = self.history.operations().iter().position(|op| is_nested(&op.input) || is_nested(&op.output));
         let text =
             format!("the model {} does not know {what}; use `--model {model}`, or set {UNCHECKED}", self.entry.id);
-        let doubt = Doubt::new(self.history, example.unwrap_or(0) as u32, &text);
+        let question = Question::new(self.history, example.unwrap_or(0) as u32, &text);
         self.found.trial = None;
-        self.found.unread.insert(0, Unread { doubt, may_excuse: true, may_hide: true });
+        self.found.unread.insert(0, Unread { question, may_excuse: true, may_hide: true });
     }
 }
 

@@ -1,7 +1,7 @@
 //! Reads that never have the shape of a write. A store that returns only values of another type has hardly lost every write:
 //! the recorder has wrapped or converted them. And a word that nobody wrote may be the recorder's own, such as "timeout".
 
-use super::results::Doubt;
+use super::results::Question;
 use super::spelling::{values_read, values_written};
 use crate::history::{History, Value, is_joint};
 use crate::models::flagged;
@@ -52,7 +52,7 @@ pub(super) fn mismatch<'v>(
     model: &str,
     start: &dyn Fn(&Value) -> &'v Value,
     checks_results: bool,
-) -> Option<Doubt> {
+) -> Option<Question> {
     if !MODELS.contains(&model) {
         return None;
     }
@@ -92,13 +92,13 @@ fn mismatch_of_function(
     model: &str,
     reads: &[Read<'_>],
     written: &BTreeSet<&Value>,
-) -> Option<Doubt> {
+) -> Option<Question> {
     let first = reads.first()?;
     let is_listing = history.function(first.index as usize) == "list";
     if is_listing && reads.iter().all(|read| is_unset(read.value) && !written.contains(read.value)) {
         let text = "every listed value is empty, and nobody wrote that. If the listing has only keys, record only those; if the \
                     store did return it, set the model option `results=unchecked`";
-        return Some(Doubt::new(history, first.index, text));
+        return Some(Question::new(history, first.index, text));
     }
 
     let shapes: BTreeSet<_> = written.iter().map(|value| shape(value)).collect();
@@ -131,15 +131,15 @@ fn mismatch_of_function(
          model option `results=unchecked`",
         crate::explain::brief(write)
     );
-    Some(Doubt::new(history, example, &text))
+    Some(Question::new(history, example, &text))
 }
 
-fn marker(history: &History, read: &Read<'_>) -> Doubt {
+fn marker(history: &History, read: &Read<'_>) -> Question {
     let word = read.value;
     let text = format!(
         "nobody wrote that. If it says that the read gave up, set `status = \"output\"`, `output = \"output\"` and \
          `words = {{ info = {word}, ok = \"*\" }}` in [history]; if it stands for no value, set `null = {word}` in its entry \
          of `operations`; if the store did return it, set the model option `results=unchecked`"
     );
-    Doubt::new(history, read.index, &text)
+    Question::new(history, read.index, &text)
 }

@@ -5,7 +5,7 @@
 //! names of its fields make no difference either.
 
 use super::Prepared;
-use super::results::Doubt;
+use super::results::Question;
 use crate::history::{History, Operation, Status, Value, is_joint};
 use crate::models::store::{Store, entries};
 use crate::vocabulary::operations::is_observation;
@@ -55,52 +55,49 @@ struct Occupancy {
     empty_returns: Vec<i64>,
 }
 
-impl Prepared<'_> {
-    /// A deletion whose result was checked as a count, although it may be an HTTP status.
-    pub(super) fn ambiguous_count(&self) -> Option<Doubt> {
-        let store = self.model.as_any().downcast_ref::<Store>().filter(|store| store.deletions_return_statuses)?;
-        let (index, _) = (0..).zip(self.history.operations()).find(|(index, op)| {
-            let may_be_count = op.output.as_int().is_some_and(|count| count <= store.keys.len() as i64);
-            is_joint(self.history.function(*index as usize)) && is_http_status(&op.output) && may_be_count
-        })?;
-        let text =
-            "if that is an HTTP status, record no result; if it is the number of keys, record it as {\"deleted\": …}";
-        Some(Doubt::new(self.history, index, text))
+/// A deletion whose result was checked as a count, although it may be an HTTP status.
+pub(super) fn ambiguous_count(check: &Prepared<'_>) -> Option<Question> {
+    let store = check.model.as_any().downcast_ref::<Store>().filter(|store| store.deletions_return_statuses)?;
+    let (index, _) = (0..).zip(check.history.operations()).find(|(index, op)| {
+        let may_be_count = op.output.as_int().is_some_and(|count| count <= store.keys.len() as i64);
+        is_joint(check.history.function(*index as usize)) && is_http_status(&op.output) && may_be_count
+    })?;
+    let text =
+        "if that is an HTTP status, record no result; if it is the number of keys, record it as {\"deleted\": …}";
+    Some(Question::new(check.history, index, text))
+}
+
+/// The first refusal by a lock that nobody can have held, or by a queue that was empty. Models allow a refusal at any time.
+pub(super) fn groundless_refusal(check: &Prepared<'_>) -> Option<u32> {
+    let refused = Some(&check.recorded.refused).filter(|refused| !refused.is_empty())?;
+    let mut by_key: BTreeMap<&Value, Occupancy> = BTreeMap::new();
+    for (index, op) in (0..).zip(check.history.operations()).filter(|(index, _)| refused.binary_search(index).is_err())
+    {
+        let occupancy = by_key.entry(&op.key).or_default();
+        match check.history.function(index as usize) {
+            function if fills(function) => occupancy.fill_calls.push(op.call),
+            "release" => occupancy.empty_returns.push(op.ret),
+            "dequeue" | "pop" if !op.output.is_nil() => occupancy.empty_returns.push(op.ret),
+            _ => {}
+        }
+    }
+    for occupancy in by_key.values_mut() {
+        occupancy.fill_calls.sort_unstable();
+        occupancy.empty_returns.sort_unstable();
     }
 
-    /// The first refusal by a lock that nobody can have held, or by a queue that was empty. Models allow a refusal at any time.
-    pub(super) fn groundless_refusal(&self) -> Option<u32> {
-        let refused = Some(&self.recorded.refused).filter(|refused| !refused.is_empty())?;
-        let mut by_key: BTreeMap<&Value, Occupancy> = BTreeMap::new();
-        for (index, op) in
-            (0..).zip(self.history.operations()).filter(|(index, _)| refused.binary_search(index).is_err())
-        {
-            let occupancy = by_key.entry(&op.key).or_default();
-            match self.history.function(index as usize) {
-                function if fills(function) => occupancy.fill_calls.push(op.call),
-                "release" => occupancy.empty_returns.push(op.ret),
-                "dequeue" | "pop" if !op.output.is_nil() => occupancy.empty_returns.push(op.ret),
-                _ => {}
-            }
-        }
-        for occupancy in by_key.values_mut() {
-            occupancy.fill_calls.sort_unstable();
-            occupancy.empty_returns.sort_unstable();
-        }
-
-        // The operations of a semaphore take any number of permits.
-        let mut attempts = refused
-            .iter()
-            .copied()
-            .filter(|&index| fills(self.history.function(index as usize)) && self.entry.id != "semaphore");
-        attempts.find(|&index| {
-            let op = self.history.operation(index);
-            by_key.get(&op.key).is_none_or(|known| {
-                known.fill_calls.partition_point(|call| *call <= op.ret)
-                    <= known.empty_returns.partition_point(|ret| *ret < op.call)
-            })
+    // The operations of a semaphore take any number of permits.
+    let mut attempts = refused
+        .iter()
+        .copied()
+        .filter(|&index| fills(check.history.function(index as usize)) && check.entry.id != "semaphore");
+    attempts.find(|&index| {
+        let op = check.history.operation(index);
+        by_key.get(&op.key).is_none_or(|known| {
+            known.fill_calls.partition_point(|call| *call <= op.ret)
+                <= known.empty_returns.partition_point(|ret| *ret < op.call)
         })
-    }
+    })
 }
 
 fn fills(function: &str) -> bool {

@@ -7,13 +7,13 @@
 //! 3. Otherwise, the object is checked from an unknown state ([`FromUnknown`]).
 //!
 //! Keys and registers get their guess from [`super::first_reads`]. Weaker levels allow more than one old state, and have
-//! an [excuse](super::excuses) for that.
+//! a [gap](super::gaps) for that.
 
-use super::younger::Younger;
-use super::{Prepared, build};
+use super::rounds::decide_all;
+use super::younger::{self, Younger};
+use super::{Prepared, build, members};
 use crate::budget::Budget;
 use crate::history::{History, Value};
-use crate::models::store::Store;
 use crate::models::{AnyModel, FromUnknown, KeyModels, Options};
 use crate::properties::linearizability::{self, TIED_KEYS};
 use crate::properties::{Object, Subject, invariants};
@@ -26,12 +26,16 @@ pub(crate) const EARLIER: &str =
 const NO_UNKNOWN: &str =
     "the model has no `unknown` state, so the check assumes that the traces begin in its initial one";
 
+/// The steps of the search from an unknown state if operations are known to be lost. They suffice for one that hardly goes back.
+const STEPS_BESIDE_LOSS: u64 = 1 << 15;
+const STEPS_PER_OPERATION: u64 = 1 << 4;
+
 #[derive(Default)]
 pub(super) struct Starts {
     /// By key: the model from which the verdict on linearizability is reached, unless it is that of the first guess. For a
     /// history file, [`super::initial`] sets it.
     revised: Mutex<BTreeMap<Value, Arc<dyn AnyModel>>>,
-    pub(super) younger: OnceLock<Younger>,
+    younger: OnceLock<Younger>,
 }
 
 impl Starts {
@@ -63,6 +67,10 @@ impl Prepared<'_> {
         self.custom.is_none() && self.entry.can_start_unknown()
     }
 
+    pub(super) fn younger(&self) -> &Younger {
+        self.starts.younger.get_or_init(|| Younger::of(self))
+    }
+
     /// The model of an object in an unknown state.
     pub(super) fn unknown_model(&self, model: &dyn AnyModel, (key, indices): &Object) -> FromUnknown {
         if let Some(store) = model.as_any().downcast_ref() {
@@ -75,13 +83,8 @@ impl Prepared<'_> {
         let mut older = self.younger().older.get(key).cloned().unwrap_or_default();
         // An insertion that was running when the excerpt began may have come before older ones.
         let pending = indices.iter().filter(|&&index| self.history.began_before_excerpt(index));
-        older.elements.extend(pending.filter_map(|&index| self.inserted(self.history, index)));
+        older.elements.extend(pending.filter_map(|&index| younger::inserted(self, self.history, index)));
         self.entry.starting_unknown(Options(&self.options), older).expect("these options were accepted")
-    }
-
-    /// Whether its objects are groups of keys.
-    pub(super) fn is_store(&self) -> bool {
-        self.model.as_any().is::<Store>()
     }
 
     /// The model in which some keys have their own.
@@ -100,112 +103,139 @@ impl Prepared<'_> {
         self.with_models(revised)
     }
 
-    /// The verdicts on the linearizability of all objects.
-    pub(super) fn linearize_from_any_start(&self, subject: &Subject<'_>, budget: &Budget) -> Vec<Verdict> {
-        let decide = |object: &Object, share: &Budget| self.decide_from_any_start(subject, object, share);
-        let separately = || super::decide_all(&self.objects, budget, self.query.fail_fast, decide);
-        let mut verdicts = linearizability::decide_together(subject, budget, separately);
-        if self.history.has_concurrent_ties() && !self.starts.revised().is_empty() {
-            let model = &*self.revised_model();
-            verdicts = linearizability::decide_together(&Subject { model, ..*subject }, budget, separately);
-        }
+    pub(super) fn starting_with(&self, name: &str, start: &Value) -> Option<Arc<dyn AnyModel>> {
+        let options: Vec<_> = self.options.iter().cloned().chain([(name.to_owned(), start.clone())]).collect();
+        build(self.entry, Options(&options), self.history).ok()
+    }
+}
 
-        // Each of these keys is valid from its guess, but another start may allow another order.
-        for verdict in &mut verdicts {
-            let Verdict::Violated(found) = verdict else { continue };
-            let is_first = |&index: &u32| self.first_reads.is_open_at(self.history, index);
-            if found[0].engine == TIED_KEYS && found[0].operations.iter().any(is_first) {
-                *verdict = earlier_operations();
-            }
-        }
-        verdicts
+/// The verdicts on the linearizability of all objects.
+pub(super) fn linearize(check: &Prepared<'_>, subject: &Subject<'_>, budget: &Budget) -> Vec<Verdict> {
+    let decide = |object: &Object, budget: &Budget| ObjectInUse { check, subject, object, budget }.decide();
+    let separately = || decide_all(&check.objects, budget, check.query.fail_fast, decide);
+    let mut verdicts = linearizability::decide_together(subject, budget, separately);
+    if check.history.has_concurrent_ties() && !check.starts.revised().is_empty() {
+        let model = &*check.revised_model();
+        verdicts = linearizability::decide_together(&Subject { model, ..*subject }, budget, separately);
     }
 
-    fn decide_from_any_start(&self, subject: &Subject<'_>, object: &Object, budget: &Budget) -> Verdict {
-        let key = &object.0;
-        let decide = |history: &History, model: &dyn AnyModel, object: &Object| {
-            let subject = Subject { history, model, ..*subject };
-            let broken = invariants::broken(&subject, object, linearizability::ENTRY.id);
-            broken.unwrap_or_else(|| linearizability::decide(&subject, object, budget))
-        };
-        let revise = |model: Arc<dyn AnyModel>| drop(self.starts.revised().insert(key.clone(), model));
+    // Each of these keys is valid from its guess, but another start may allow another order.
+    for verdict in &mut verdicts {
+        let Verdict::Violated(found) = verdict else { continue };
+        let is_first = |&index: &u32| check.first_reads.is_open_at(check.history, index);
+        if found[0].engine == TIED_KEYS && found[0].operations.iter().any(is_first) {
+            *verdict = Verdict::Unknown(Cause::missing_data(EARLIER));
+        }
+    }
+    verdicts
+}
 
-        let guessed = decide(self.history, subject.model.of_key(key), object);
-        let is_certain = self.first_reads.is_certain(key) || self.redis_model(key).is_some();
+/// Lets a counterexample say that it assumes a start, if a custom model leaves no choice.
+pub(super) fn state_assumed_start(check: &Prepared<'_>, example: &mut Counterexample) {
+    if check.custom.is_some() && check.history.begins_late() && check.is_start_open() && !check.starts_unknown() {
+        let from = example.failed_at.or(example.operations.first().copied()).unwrap_or_default();
+        let position = example.because.iter().position(|step| step.kind == "anomaly").unwrap_or(example.because.len());
+        example.because.insert(position, Because { kind: "assumption", from, to: None, text: NO_UNKNOWN.to_owned() });
+    }
+}
+
+/// The check of one object that was in use before its recording began.
+pub(super) struct ObjectInUse<'c, 'h> {
+    pub(super) check: &'c Prepared<'h>,
+    subject: &'c Subject<'c>,
+    pub(super) object: &'c Object,
+    budget: &'c Budget,
+}
+
+impl ObjectInUse<'_, '_> {
+    fn decide(&self) -> Verdict {
+        let Self { check, subject, object, .. } = *self;
+        let key = &object.0;
+        let revise = |model: Arc<dyn AnyModel>| drop(check.starts.revised().insert(key.clone(), model));
+
+        let guessed = self.linearize(check.history, subject.model.of_key(key), object);
+        let is_certain = check.first_reads.is_certain(key) || check.redis_model(key).is_some();
         if !matches!(guessed, Verdict::Violated(_)) || is_certain {
             return guessed;
         }
 
-        let unknown = Arc::new(self.unknown_model(subject.model, object));
-        let stands = |verdict: &Verdict| match verdict {
-            Verdict::Violated(found) => {
-                linearizability::lacks_order(&*unknown, self.history, &object.1, &found[0], budget)
+        let unknown = Arc::new(check.unknown_model(subject.model, object));
+        if let Some(rest) = check.younger().object(object) {
+            if let Some(verdict) = self.decide_younger(&rest, &*unknown) {
+                revise(unknown);
+                return verdict;
             }
-            _ => false,
-        };
-        match self.younger().object(object) {
+        } else if check.is_queue() {
             // Older elements that nobody saw change nothing.
-            None if self.is_queue() => return guessed,
+            return guessed;
+        } else if (check.is_store() || !names_states(&guessed)) && self.stands(&guessed, &*unknown) {
             // The states that an argument names must not be those of a guess. That of a store is what results show.
-            None if (self.is_store() || !names_states(&guessed)) && stands(&guessed) => return guessed,
-            None => {}
-            Some(rest) => {
-                if let Some(verdict) = self.decide_younger(&rest, &*unknown, &decide, &stands) {
-                    revise(unknown);
-                    return verdict;
-                }
-            }
+            return guessed;
         }
 
         // Long lists and counters need their fast methods.
-        for guess in self.other_guesses(object).filter(|_| !unknown.is_exact || self.entry.family == "list") {
-            let verdict = decide(self.history, &*guess, object);
-            if matches!(verdict, Verdict::Holds(_)) || !names_states(&verdict) && stands(&verdict) {
+        for guess in self.other_guesses().filter(|_| !unknown.is_exact || check.entry.family == "list") {
+            let verdict = self.linearize(check.history, &*guess, object);
+            if matches!(verdict, Verdict::Holds(_)) || !names_states(&verdict) && self.stands(&verdict, &*unknown) {
                 revise(guess);
                 return verdict;
             }
         }
 
         revise(unknown.clone());
-        match decide(self.history, &*unknown, object) {
-            Verdict::Holds(_) if !unknown.is_exact => earlier_operations(),
-            Verdict::Unknown(_) if stands(&guessed) => guessed,
-            verdict => verdict,
+        self.search_from(&unknown, guessed)
+    }
+
+    /// The last resort, which has no fast method. `guessed` is the violation from the first guess.
+    fn search_from(&self, unknown: &FromUnknown, guessed: Verdict) -> Verdict {
+        let Self { check, object, .. } = *self;
+
+        // A long search would most likely end at a violation that the loss explains.
+        let loss = check.history.recording().losses_of([&object.0]).next();
+        let brief = self.budget.at_most(STEPS_BESIDE_LOSS + STEPS_PER_OPERATION * object.1.len() as u64);
+        let budget = if loss.is_some() { &brief } else { self.budget };
+        let search = ObjectInUse { check, subject: self.subject, object, budget };
+
+        match (search.linearize(check.history, unknown, object), loss) {
+            (Verdict::Holds(_), _) if !unknown.is_exact => Verdict::Unknown(Cause::missing_data(EARLIER)),
+            (Verdict::Unknown(_), _) if search.stands(&guessed, unknown) => guessed,
+            (Verdict::Unknown(Cause { kind: CauseKind::Steps, .. }), Some(loss))
+                if brief.steps != self.budget.steps =>
+            {
+                Verdict::Unknown(Cause::missing_data(format!("{}, and the start is not recorded either", loss.reason)))
+            }
+            (verdict, _) => verdict,
+        }
+    }
+
+    /// Whether some of its operations are linearizable from the start of a model.
+    pub(super) fn linearize(&self, history: &History, model: &dyn AnyModel, object: &Object) -> Verdict {
+        let subject = Subject { history, model, ..*self.subject };
+        let broken = invariants::broken(&subject, object, linearizability::ENTRY.id);
+        broken.unwrap_or_else(|| linearizability::decide(&subject, object, self.budget))
+    }
+
+    /// Whether a verdict is a violation from the `unknown` state too.
+    pub(super) fn stands(&self, verdict: &Verdict, unknown: &dyn AnyModel) -> bool {
+        let Verdict::Violated(found) = verdict else { return false };
+        let (history, indices) = (self.check.history, &self.object.1);
+        match self.check.entry.family {
+            "set" => members::lacks_order(unknown, history, indices, &found[0], self.budget),
+            _ => linearizability::lacks_order(unknown, history, indices, &found[0], self.budget),
         }
     }
 
     /// The starts that the first results suggest, for a model with an option that sets it.
-    fn other_guesses(&self, (_, indices): &Object) -> impl Iterator<Item = Arc<dyn AnyModel>> {
-        let guesses = self.entry.options.iter().filter_map(|option| Some((option.name, option.guess?)));
+    fn other_guesses(&self) -> impl Iterator<Item = Arc<dyn AnyModel>> {
+        let check = self.check;
+        let guesses = check.entry.options.iter().filter_map(|option| Some((option.name, option.guess?)));
         guesses.flat_map(move |(name, guess)| {
-            guess(&*self.model, self.history, indices)
-                .into_iter()
-                .filter_map(move |start| self.starting_with(name, &start))
+            let starts = guess(&*check.model, check.history, &self.object.1).into_iter();
+            starts.filter_map(move |start| check.starting_with(name, &start))
         })
-    }
-
-    pub(super) fn starting_with(&self, name: &str, start: &Value) -> Option<Arc<dyn AnyModel>> {
-        let options: Vec<_> = self.options.iter().cloned().chain([(name.to_owned(), start.clone())]).collect();
-        build(self.entry, Options(&options), self.history).ok()
-    }
-
-    /// Lets a counterexample say that it assumes a start, if a custom model leaves no choice.
-    pub(super) fn state_assumed_start(&self, example: &mut Counterexample) {
-        if self.custom.is_some() && self.history.begins_late() && self.is_start_open() && !self.starts_unknown() {
-            let from = example.failed_at.or(example.operations.first().copied()).unwrap_or_default();
-            let position =
-                example.because.iter().position(|step| step.kind == "anomaly").unwrap_or(example.because.len());
-            example
-                .because
-                .insert(position, Because { kind: "assumption", from, to: None, text: NO_UNKNOWN.to_owned() });
-        }
     }
 }
 
 fn names_states(verdict: &Verdict) -> bool {
     matches!(verdict, Verdict::Violated(found) if !found[0].states.is_empty())
-}
-
-fn earlier_operations() -> Verdict {
-    Verdict::Unknown(Cause { kind: CauseKind::MissingData, detail: EARLIER.to_owned() })
 }

@@ -21,91 +21,87 @@ pub(super) fn level_of(property: &PropertyEntry) -> Option<&'static Level> {
     }
 }
 
-impl Prepared<'_> {
-    pub(super) fn has_transactions(&self) -> bool {
-        // What a `txn` of a custom model does is up to that model.
-        self.custom.is_none() && self.history.functions().iter().any(|name| name == "txn")
+/// The verdict of the isolation engine; `None` if the question is not one for it.
+pub(super) fn verdict(check: &Prepared<'_>, property: &PropertyEntry, budget: &Budget) -> Option<Verdict> {
+    if !check.has_transactions() {
+        return None;
     }
+    let level = level_of(property)?;
+    if matches!(property.decide, Decide::Transactions(_)) {
+        return Some(isolation(check, level, budget));
+    }
+    if check.entry.family != "multi-register" {
+        return None;
+    }
+    match isolation(check, level, budget) {
+        // The general search needs no distinct values, and it compares reads with the initial state.
+        // It knows neither predicates nor commit versions.
+        Verdict::Unknown(Cause { kind: CauseKind::Unsupported, .. })
+            if !check.history.steps().has_commit_versions && !has_predicates(check.history) =>
+        {
+            None
+        }
+        Verdict::Violated(mut examples) => {
+            // Fingerprints in baselines include the function of this operation.
+            examples.iter_mut().for_each(|example| example.failed_at = example.operations.last().copied());
+            Some(Verdict::Violated(examples))
+        }
+        verdict => Some(verdict),
+    }
+}
 
-    /// The verdict of the isolation engine; `None` if the question is not one for it.
-    pub(super) fn of_transactions(&self, property: &PropertyEntry, budget: &Budget) -> Option<Verdict> {
-        if !self.has_transactions() {
-            return None;
-        }
-        let level = level_of(property)?;
-        if matches!(property.decide, Decide::Transactions(_)) {
-            return Some(self.isolation(level, budget));
-        }
-        if self.entry.family != "multi-register" {
-            return None;
-        }
-        match self.isolation(level, budget) {
-            // The general search needs no distinct values, and it compares reads with the initial state.
-            // It knows neither predicates nor commit versions.
-            Verdict::Unknown(Cause { kind: CauseKind::Unsupported, .. })
-                if !self.history.steps().has_commit_versions && !has_predicates(self.history) =>
-            {
-                None
-            }
-            Verdict::Violated(mut examples) => {
-                // Fingerprints in baselines include the function of this operation.
-                examples.iter_mut().for_each(|example| example.failed_at = example.operations.last().copied());
-                Some(Verdict::Violated(examples))
-            }
-            verdict => Some(verdict),
-        }
+fn isolation(check: &Prepared<'_>, level: &Level, budget: &Budget) -> Verdict {
+    let analysis = check.transactions.get_or_init(|| {
+        let given = check.query.options.iter().rfind(|option| option.0 == "initial").map(|option| &option.1);
+        let default = check.query.start_is_known.then_some(&Value::Nil);
+        let start = given.or(check.history.initial()).or(default);
+        IsolationAnalysis::new(check.history, start.filter(|_| !check.history.recording().is_excerpt))
+    });
+    match analysis {
+        Ok(analysis) => analysis.judge(level, budget),
+        Err(Unsupported(detail)) => Verdict::Unknown(Cause { kind: CauseKind::Unsupported, detail: detail.clone() }),
     }
+}
 
-    fn isolation(&self, level: &Level, budget: &Budget) -> Verdict {
-        let analysis = self.transactions.get_or_init(|| {
-            let given = self.query.options.iter().rfind(|option| option.0 == "initial").map(|option| &option.1);
-            let default = self.query.start_is_known.then_some(&Value::Nil);
-            let start = given.or(self.history.initial()).or(default);
-            IsolationAnalysis::new(self.history, start.filter(|_| !self.history.recording().is_excerpt))
-        });
-        match analysis {
-            Ok(analysis) => analysis.judge(level, budget),
-            Err(Unsupported(detail)) => {
-                Verdict::Unknown(Cause { kind: CauseKind::Unsupported, detail: detail.clone() })
+/// The verdicts on a level if each operation is a transaction of its own. Strict serializable is then linearizable,
+/// strong session serializable is sequential, and serializable means that any order will do. Each of them implies the
+/// levels that are weaker.
+pub(super) fn single_operations(
+    check: &Prepared<'_>,
+    level: &Level,
+    subject: &Subject<'_>,
+    budget: &Budget,
+) -> Vec<Verdict> {
+    let each = |subject: &Subject<'_>| {
+        let decide = |object: &Object, share: &Budget| linearizability::decide(subject, object, share);
+        linearizability::decide_together(subject, budget, || {
+            decide_all(&check.objects, budget, check.query.fail_fast, decide)
+        })
+    };
+    let mut verdicts = each(subject);
+    let holds = |verdict: &Verdict| matches!(verdict, Verdict::Holds(_)) && !linearizability::is_per_key(verdict);
+    let mut stronger = "strict-serializable";
+    let is_implied = || {
+        let ops = (level.scope == LevelScope::Session).then(|| sessions::in_order(subject, budget).ok()).flatten();
+        ops.is_none_or(|ops| sessions::follows_real_time(check.history, &ops))
+    };
+    if level.scope != LevelScope::Time && !(verdicts.iter().all(holds) && is_implied()) {
+        (stronger, verdicts) = match level.scope {
+            LevelScope::Plain => {
+                let history = &check.history.without_order();
+                ("serializable", each(&Subject { history, ..*subject }))
             }
-        }
+            _ => ("strong-session-serializable", check.of_each(&sequential::decide(subject, budget))),
+        };
     }
-
-    /// The verdicts on a level if each operation is a transaction of its own. Strict serializable is then linearizable,
-    /// strong session serializable is sequential, and serializable means that any order will do. Each of them implies the
-    /// levels that are weaker.
-    pub(super) fn single_operations(&self, level: &Level, subject: &Subject<'_>, budget: &Budget) -> Vec<Verdict> {
-        let each = |subject: &Subject<'_>| {
-            let decide = |object: &Object, share: &Budget| linearizability::decide(subject, object, share);
-            linearizability::decide_together(subject, budget, || {
-                decide_all(&self.objects, budget, self.query.fail_fast, decide)
-            })
-        };
-        let mut verdicts = each(subject);
-        let holds = |verdict: &Verdict| matches!(verdict, Verdict::Holds(_)) && !linearizability::is_per_key(verdict);
-        let mut stronger = "strict-serializable";
-        let is_implied = || {
-            let ops = (level.scope == LevelScope::Session).then(|| sessions::in_order(subject, budget).ok()).flatten();
-            ops.is_none_or(|ops| sessions::follows_real_time(self.history, &ops))
-        };
-        if level.scope != LevelScope::Time && !(verdicts.iter().all(holds) && is_implied()) {
-            (stronger, verdicts) = match level.scope {
-                LevelScope::Plain => {
-                    let history = &self.history.without_order();
-                    ("serializable", each(&Subject { history, ..*subject }))
-                }
-                _ => ("strong-session-serializable", self.of_each(&sequential::decide(subject, budget))),
-            };
+    let is_equal = Level::find(stronger).is_some_and(|stronger| level.implies(stronger));
+    let weaken = |verdict| match verdict {
+        Verdict::Violated(_) if !is_equal => {
+            let id = level.id;
+            let detail = format!("the history is not {stronger}; {id} can be decided only for `txn` operations");
+            Verdict::Unknown(Cause { kind: CauseKind::Unsupported, detail })
         }
-        let is_equal = Level::find(stronger).is_some_and(|stronger| level.implies(stronger));
-        let weaken = |verdict| match verdict {
-            Verdict::Violated(_) if !is_equal => {
-                let id = level.id;
-                let detail = format!("the history is not {stronger}; {id} can be decided only for `txn` operations");
-                Verdict::Unknown(Cause { kind: CauseKind::Unsupported, detail })
-            }
-            verdict => verdict,
-        };
-        verdicts.into_iter().map(weaken).collect()
-    }
+        verdict => verdict,
+    };
+    verdicts.into_iter().map(weaken).collect()
 }

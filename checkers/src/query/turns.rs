@@ -68,7 +68,7 @@ fn stopped_by(stop: CauseKind, mut levels: Vec<Standing>) -> Vec<Standing> {
 /// Whether more steps may tell more.
 fn may_improve(outcome: &Outcome) -> bool {
     match &outcome.verdict {
-        // The searches for a start or an excuse report a lack of steps as missing data.
+        // The searches for a start or a gap report a lack of steps as missing data.
         Verdict::Unknown(cause) => cause.kind != CauseKind::Memory,
         Verdict::Violated(_) => !outcome.unknown.is_empty(),
         holds @ Verdict::Holds(_) => is_per_key(holds),

@@ -3,9 +3,10 @@
 use crate::outcome::Skip;
 use causet_checkers::history::{History, Value};
 use causet_checkers::vocabulary::operations::is_observation;
+use serde::{Deserialize, Serialize};
 
 /// A read without a result, which is taken for null although it may mean something else.
-#[derive(Clone, Debug)]
+#[derive(Clone, Debug, Serialize, Deserialize)]
 pub struct OmittedResult {
     /// Where it is, and what to do.
     pub read: Skip,
@@ -14,13 +15,17 @@ pub struct OmittedResult {
 }
 
 impl OmittedResult {
-    /// Whether it may mean something else than null, in a history whose model has these options.
-    pub fn is_ambiguous(&self, history: &History, options: &[(String, Value)]) -> bool {
+    /// Whether it may mean something else than null, if a history [writes a zero](Self::writes_zero) or not, and its model has
+    /// these options.
+    pub fn is_ambiguous(&self, writes_zero: bool, options: &[(String, Value)]) -> bool {
+        !self.is_null_or_zero || writes_zero || options.iter().any(|(name, value)| name == "initial" && is_zero(value))
+    }
+
+    /// Whether a change stores a value that a read may have omitted.
+    pub fn writes_zero(history: &History) -> bool {
         let has_zero = |value: &Value| is_zero(value) || value.as_list().is_some_and(|parts| parts.iter().any(is_zero));
         let is_change = |index: &usize| !is_observation(history.function(*index));
-        !self.is_null_or_zero
-            || options.iter().any(|(name, value)| name == "initial" && is_zero(value))
-            || (0..history.len()).filter(is_change).any(|index| has_zero(&history.operations()[index].input))
+        (0..history.len()).filter(is_change).any(|index| has_zero(&history.operations()[index].input))
     }
 }
 

@@ -7,6 +7,7 @@ use crate::restate::{Restated, restate};
 use causet_checkers::Doubt;
 use causet_checkers::budget::Budget;
 use causet_checkers::history::{Complete, Completion, History, HistoryBuilder, Value};
+use causet_checkers::key_verdicts::KeyVerdicts;
 use causet_checkers::{Promised, PromisedHistory, Query, Shrink, properties};
 
 /// The kind of check that found a violation.
@@ -145,8 +146,8 @@ pub fn judge(system: &dyn System, observed: &Observed, shrink: Shrink) -> Judgem
     judgement.untested.take_if(|_| is_tested);
     // Any property would hold for a program that never answers.
     if !system.clients_retry() && !performed.iter().any(|of| matches!(of.outcome, Response::Ok(_))) {
-        for result in judgement.results.iter_mut().filter(|result| result.answer == Answer::Holds) {
-            result.answer = Answer::Empty;
+        for result in &mut judgement.results {
+            result.revise(KeyVerdicts::disregard_pass);
         }
     }
     // A random workload may have no operation of some promise.

@@ -15,6 +15,7 @@ mod rows;
 mod store;
 
 pub(crate) use older::OlderElements;
+pub use older::inserts_element;
 
 use super::map::ConcurrentMap;
 use super::results::with_results;

@@ -19,6 +19,12 @@ pub(crate) struct OlderElements {
     pub(crate) rests: Vec<(u32, Value)>,
 }
 
+/// Whether a function inserts an element, in any model of a collection.
+#[doc(hidden)]
+pub fn inserts_element(function: &str) -> bool {
+    crate::models::all().iter().any(|model| model.insertion() == Some(function))
+}
+
 impl ModelEntry {
     /// The function that inserts an element, if its objects are collections.
     pub(crate) fn insertion(&self) -> Option<&'static str> {

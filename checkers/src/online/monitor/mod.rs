@@ -59,7 +59,7 @@ pub struct Monitor<R: Reporter> {
     /// Whether an operation without a key had a function that the model lacks.
     has_unknown_function: bool,
     flushes: Flushes,
-    /// The first two hosts that have sent commands.
+    /// The first two hosts that have recorded operations.
     hosts: BTreeSet<Arc<str>>,
     /// See [`crate::history::Recording::has_private_values`].
     has_private_values: bool,
@@ -396,7 +396,10 @@ impl<R: Reporter> Monitor<R> {
         let mut levels = self.properties.iter().map(|name| properties::find(name));
         let uses_real_time = is_strict || levels.all(|level| level.is_some_and(|level| level.time != TimeUse::None));
 
-        let plausible = if self.hosts.len() > 1 && object.window.is_in_cache() { PLAUSIBLE_SKEW_NANOS } else { 0 };
+        // A command of a cache has no span on its server, so calls never bound the clocks of its clients.
+        let may_differ = object.window.is_in_cache() || self.reporter.clock_uncertainty() == 0;
+        let doubts_clocks = self.hosts.len() > 1 && may_differ;
+        let plausible = if doubts_clocks { PLAUSIBLE_SKEW_NANOS } else { 0 };
         let doubts = self.doubts.iter().filter(|(database, _)| object.may_be_in(database.as_deref()));
         let losses = self.losses.iter().chain([&self.omissions]).chain(doubts.map(|(_, periods)| periods));
         Judging {
@@ -407,6 +410,7 @@ impl<R: Reporter> Monitor<R> {
             final_time: self.final_time,
             is_strict,
             skew: self.reporter.clock_uncertainty().max(plausible),
+            doubts_clocks,
             is_start_stated: is_stated && self.has_seen_start && !object.window.was_evicted(),
             uses_real_time,
             may_lack_first_writes: self.losses.is_none(),

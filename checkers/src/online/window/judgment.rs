@@ -148,7 +148,7 @@ impl Window {
         losses: Vec<Loss>,
         judging: &Judging<'_, R>,
     ) -> Judgment<R::Report> {
-        let on_hosts = operations.iter().filter(|_| judging.skew > 0);
+        let on_hosts = operations.iter().filter(|_| judging.doubts_clocks);
         let recording = Recording {
             is_excerpt: segment.carried.cut.is_some() || !judging.is_start_stated,
             is_cache: self.is_in_cache(),

@@ -47,6 +47,8 @@ pub(super) struct Judging<'a, R: Reporter> {
     pub is_strict: bool,
     /// The difference between clocks that the checker allows for. A cut must not rely on a closer order.
     pub skew: i64,
+    /// Whether the operations are of several hosts, whose clocks nothing has compared.
+    pub doubts_clocks: bool,
     /// Whether the options state the start, and the monitor has seen everything since.
     pub is_start_stated: bool,
     /// Whether all properties respect real time, so that a later write of a value explains whatever an earlier one does.

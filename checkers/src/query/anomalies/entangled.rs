@@ -10,7 +10,7 @@
 //! Neither write precedes the other, and only the reads show that 1 replaced 2. In general, a read is stale if the history up
 //! to the violation would be linearizable had the read been called earlier.
 
-use super::legal::MAX_STEPS;
+use super::legal::{MAX_STEPS, holds_from_any_start, possible_starts};
 use super::{Violated, reads, updates};
 use crate::explain::AnomalyName;
 use crate::history::Value;
@@ -25,63 +25,57 @@ use std::cmp::Reverse;
 /// Each read that is tried costs a search.
 const MAX_READS: usize = 4;
 
-impl Prepared<'_> {
-    pub(super) fn entangled(&self, object: &Violated<'_>) -> Option<Conclusion> {
-        if self.has_transactions() {
-            // A level without real time or sessions allows stale reads.
-            let is_ordered = object.example.because.iter().any(|step| matches!(step.kind, "realtime" | "session"))
-                || object.is_seeded()
-                    && level_of(object.property).is_some_and(|level| level.scope != LevelScope::Plain);
-            let stale = |object: &Violated<'_>, read| {
-                reads::anomaly(object, read).filter(|it| it.name() == AnomalyName::StaleRead && !is_skewed(object, it))
-            };
-            return is_ordered.then(|| object.first_to_meet(stale)).flatten();
-        }
-
-        self.custom.is_none().then_some(())?;
-        object.first_to_meet(updates::lost_update).or_else(|| self.stale_read(object))
+pub(super) fn anomaly(check: &Prepared<'_>, object: &Violated<'_>) -> Option<Conclusion> {
+    if check.has_transactions() {
+        // A level without real time or sessions allows stale reads.
+        let is_ordered = object.example.because.iter().any(|step| matches!(step.kind, "realtime" | "session"))
+            || object.is_seeded() && level_of(object.property).is_some_and(|level| level.scope != LevelScope::Plain);
+        let stale = |object: &Violated<'_>, read| {
+            reads::anomaly(object, read).filter(|it| it.name() == AnomalyName::StaleRead && !is_skewed(object, it))
+        };
+        return is_ordered.then(|| object.first_to_meet(stale)).flatten();
     }
 
-    fn stale_read(&self, object: &Violated<'_>) -> Option<Conclusion> {
-        let history = self.history;
-        let has_footprint = |&index: &u32| matches!(object.model.footprint(history, index), Ok(Some(_)));
-        if !self.has_single_values() || !object.is_about_linearizability() || !object.indices.iter().all(has_footprint)
-        {
-            return None;
-        }
+    check.custom.is_none().then_some(())?;
+    object.first_to_meet(updates::lost_update).or_else(|| stale_read(check, object))
+}
 
-        // Later results may be wrong too.
-        let failed = object.example.failed_at?;
-        let is_later =
-            |index: u32| !object.is_shown(index) && history.operation(index).ret >= history.operation(failed).ret;
-        let mut indices = object.indices.to_vec();
-        indices.retain(|&index| !is_later(index) || !object.precedes(failed, index) && !object.only_reads(index));
-        let mut prefix = history.part(&indices);
-        prefix
-            .forget_outcomes((0..).zip(&indices).filter(|(_, index)| is_later(**index)).map(|(position, _)| position));
-
-        let starts = self.possible_starts(object, &indices)?;
-        let budget = self.query.budget.for_explanation(Some(MAX_STEPS), 0);
-        let mut reads = object.suspects().into_iter().filter(|&index| object.only_reads(index)).take(MAX_READS);
-        reads.find_map(|read| {
-            let (position, seen) = (indices.binary_search(&read).ok()?, value_after(object, read)?);
-            let holds_if_overlapping = |other: u32| {
-                let variant = prefix.clone().with_call(position, history.operation(other).ret);
-                self.holds_from_any_start(object, &variant, &starts, &budget) == Some(true)
-            };
-
-            let mut earlier = indices.clone();
-            earlier.retain(|&other| {
-                object.precedes(other, read) && value_after(object, other).is_some_and(|it| it != seen)
-            });
-            earlier.order_by_key(|&other| (Reverse(history.operation(other).ret), !object.is_shown(other)));
-            earlier.last().filter(|&&first| holds_if_overlapping(first))?;
-
-            let missed = *earlier.get(earlier.partition_point(|&other| !holds_if_overlapping(other)))?;
-            let sentence = object.missed(object.result(read), missed, read);
-            Some(Conclusion::new(AnomalyName::StaleRead, read, Some(missed), sentence))
-        })
+fn stale_read(check: &Prepared<'_>, object: &Violated<'_>) -> Option<Conclusion> {
+    let history = check.history;
+    let has_footprint = |&index: &u32| matches!(object.model.footprint(history, index), Ok(Some(_)));
+    if !check.has_single_values() || !object.is_about_linearizability() || !object.indices.iter().all(has_footprint) {
+        return None;
     }
+
+    // Later results may be wrong too.
+    let failed = object.example.failed_at?;
+    let is_later =
+        |index: u32| !object.is_shown(index) && history.operation(index).ret >= history.operation(failed).ret;
+    let mut indices = object.indices.to_vec();
+    indices.retain(|&index| !is_later(index) || !object.precedes(failed, index) && !object.only_reads(index));
+    let mut prefix = history.part(&indices);
+    prefix.forget_outcomes((0..).zip(&indices).filter(|(_, index)| is_later(**index)).map(|(position, _)| position));
+
+    let starts = possible_starts(check, object, &indices)?;
+    let budget = check.query.budget.for_explanation(Some(MAX_STEPS), 0);
+    let mut reads = object.suspects().into_iter().filter(|&index| object.only_reads(index)).take(MAX_READS);
+    reads.find_map(|read| {
+        let (position, seen) = (indices.binary_search(&read).ok()?, value_after(object, read)?);
+        let holds_if_overlapping = |other: u32| {
+            let variant = prefix.clone().with_call(position, history.operation(other).ret);
+            holds_from_any_start(check, object, &variant, &starts, &budget) == Some(true)
+        };
+
+        let mut earlier = indices.clone();
+        earlier
+            .retain(|&other| object.precedes(other, read) && value_after(object, other).is_some_and(|it| it != seen));
+        earlier.order_by_key(|&other| (Reverse(history.operation(other).ret), !object.is_shown(other)));
+        earlier.last().filter(|&&first| holds_if_overlapping(first))?;
+
+        let missed = *earlier.get(earlier.partition_point(|&other| !holds_if_overlapping(other)))?;
+        let sentence = object.missed(object.result(read), missed, read);
+        Some(Conclusion::new(AnomalyName::StaleRead, read, Some(missed), sentence))
+    })
 }
 
 fn accesses(object: &Violated<'_>, index: u32) -> Vec<Access> {

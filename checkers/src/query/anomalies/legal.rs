@@ -14,7 +14,7 @@
 //! and either of two replicas may be the one that diverged. `kafka` has no sequential rule, and an external model can judge
 //! only recorded operations.
 
-use super::{Candidates, MAX_COMBINATIONS, Violated, candidates, short};
+use super::{Candidates, MAX_COMBINATIONS, Violated, candidates, short, weaker};
 use crate::budget::{Budget, Shrink};
 use crate::explain::alternatives::{MAX_LISTED, alternatives, consecutive};
 use crate::history::{Complete, Completion, History, HistoryBuilder, Value};
@@ -22,6 +22,7 @@ use crate::models::{FirstObservations, Start};
 use crate::properties::linearizability::{Engine, decide_with, refused};
 use crate::properties::{Decide, Subject};
 use crate::query::Prepared;
+use crate::query::first_reads::warm_model;
 use crate::verdict::Counterexample;
 use std::collections::BTreeSet;
 use std::fmt;
@@ -100,92 +101,90 @@ impl fmt::Display for LegalResults {
     }
 }
 
-impl Prepared<'_> {
-    /// The legal results of the failed operation; `None` if none is found within the limits. Without real time, no operation fails
-    /// first, so a weaker level lists those of the `culprit` of a named anomaly, or else looks for one.
-    pub(super) fn legal_results(&self, object: &Violated<'_>, culprit: Option<u32>) -> Option<LegalResults> {
-        if self.query.shrink == Shrink::Off || object.indices.is_empty() {
-            return None;
-        }
+/// The legal results of the failed operation; `None` if none is found within the limits. Without real time, no operation fails
+/// first, so a weaker level lists those of the `culprit` of a named anomaly, or else looks for one.
+pub(super) fn results(check: &Prepared<'_>, object: &Violated<'_>, culprit: Option<u32>) -> Option<LegalResults> {
+    if check.query.shrink == Shrink::Off || object.indices.is_empty() {
+        return None;
+    }
 
-        let failed = object.example.failed_at.filter(|&failed| object.is_ok(failed));
-        match object.property.id {
-            "linearizable" if self.can_judge_variants(object.indices.iter().copied()) => {
-                self.in_real_time(object, failed?)
+    let failed = object.example.failed_at.filter(|&failed| object.is_ok(failed));
+    match object.property.id {
+        "linearizable" if can_judge_variants(check, object.indices.iter().copied()) => {
+            in_real_time(check, object, failed?)
+        }
+        "regular" | "safe" if check.has_single_values() => {
+            in_real_time(check, object, failed.filter(|&failed| object.only_reads(failed))?)
+        }
+        "linearizable" | "regular" | "safe" => None,
+        _ => weaker::results(check, object, culprit),
+    }
+}
+
+/// The legal results under a level for which only the object's operations up to the read's return matter.
+fn in_real_time(check: &Prepared<'_>, object: &Violated<'_>, read: u32) -> Option<LegalResults> {
+    // In a file, an inferred initial value may itself be the wrong result.
+    if check.history.has_slack() || !object.knows_start() && !object.begins_late {
+        return None;
+    }
+
+    let has_returned = |index: u32| check.history.operation(index).ret <= check.history.operation(read).ret;
+    let others = object.not_after(read).filter(|&other| has_returned(other) || !object.changed_nothing(other));
+    let others = Vec::from_iter(others.take(MAX_OPERATIONS));
+    let starts = possible_starts(check, object, &others)?;
+
+    let candidates = candidates::of(object, check.entry.family, read, &starts)?;
+
+    let affordable = MAX_OPERATIONS / (starts.len() * others.len()).max(1);
+    let tried = candidates.values.len().min(affordable).min(MAX_COMBINATIONS);
+    let budget = check.query.budget.for_explanation(Some(MAX_STEPS / (starts.len() * tried).max(1) as u64), 0);
+    let is_legal =
+        |result: &Value| holds_from_any_start(check, object, &with_result(object, read, result)?, &starts, &budget);
+
+    LegalResults::among(object, read, candidates, tried, is_legal)
+}
+
+/// Whether the model can judge these operations with other results. A variant keeps only the calls and their order. A model
+/// that uses more would misjudge it, such as one in another process, which knows operations by their indices.
+pub(super) fn can_judge_variants(check: &Prepared<'_>, mut indices: impl Iterator<Item = u32>) -> bool {
+    let Some(custom) = &check.custom else { return true };
+    indices.all(|index| (custom.needs_only_call)(check.model.cold(), check.history, index))
+}
+
+/// Whether a variant of the object's history has the property from one of the starts; `None` if that is unknown.
+pub(super) fn holds_from_any_start(
+    check: &Prepared<'_>,
+    object: &Violated<'_>,
+    history: &History,
+    starts: &[Start],
+    budget: &Budget,
+) -> Option<bool> {
+    let variant = (Value::Nil, Vec::from_iter(0..history.len() as u32));
+    let (key, indices) = &variant;
+    for start in starts {
+        let warm = warm_model(check, start, object.indices);
+        let model = warm.as_deref().unwrap_or(object.model);
+        let verdict = match object.property.decide {
+            Decide::EachObject(decide) if !object.is_about_linearizability() => {
+                let objects = std::slice::from_ref(&variant);
+                decide(&Subject { history, model, objects, shrink: Shrink::Off }, &variant, budget)
             }
-            "regular" | "safe" if self.has_single_values() => {
-                self.in_real_time(object, failed.filter(|&failed| object.only_reads(failed))?)
-            }
-            "linearizable" | "regular" | "safe" => None,
-            _ => self.under_weaker_level(object, culprit),
+            _ => decide_with(model, history, key, indices, Engine::Auto, budget),
+        };
+        if !verdict.is_violation()? {
+            return Some(true);
         }
     }
+    Some(false)
+}
 
-    /// The legal results under a level for which only the object's operations up to the read's return matter.
-    fn in_real_time(&self, object: &Violated<'_>, read: u32) -> Option<LegalResults> {
-        // In a file, an inferred initial value may itself be the wrong result.
-        if self.history.has_slack() || !object.knows_start() && !object.begins_late {
-            return None;
-        }
-
-        let has_returned = |index: u32| self.history.operation(index).ret <= self.history.operation(read).ret;
-        let others = object.not_after(read).filter(|&other| has_returned(other) || !object.changed_nothing(other));
-        let others = Vec::from_iter(others.take(MAX_OPERATIONS));
-        let starts = self.possible_starts(object, &others)?;
-
-        let candidates = candidates::of(object, self.entry.family, read, &starts)?;
-
-        let affordable = MAX_OPERATIONS / (starts.len() * others.len()).max(1);
-        let tried = candidates.values.len().min(affordable).min(MAX_COMBINATIONS);
-        let budget = self.query.budget.for_explanation(Some(MAX_STEPS / (starts.len() * tried).max(1) as u64), 0);
-        let is_legal =
-            |result: &Value| self.holds_from_any_start(object, &with_result(object, read, result)?, &starts, &budget);
-
-        LegalResults::among(object, read, candidates, tried, is_legal)
+/// The starts that these operations allow. [`Start::Absent`] is the one that the model and its options give.
+pub(super) fn possible_starts(check: &Prepared<'_>, object: &Violated<'_>, operations: &[u32]) -> Option<Vec<Start>> {
+    if object.knows_start() || check.redis_model(&object.example.partition).is_some() {
+        return Some(vec![Start::Absent]);
     }
-
-    /// Whether the model can judge these operations with other results. A variant keeps only the calls and their order. A model
-    /// that uses more would misjudge it, such as one in another process, which knows operations by their indices.
-    pub(super) fn can_judge_variants(&self, mut indices: impl Iterator<Item = u32>) -> bool {
-        let Some(custom) = &self.custom else { return true };
-        indices.all(|index| (custom.needs_only_call)(self.model.cold(), self.history, index))
-    }
-
-    /// Whether a variant of the object's history has the property from one of the starts; `None` if that is unknown.
-    pub(super) fn holds_from_any_start(
-        &self,
-        object: &Violated<'_>,
-        history: &History,
-        starts: &[Start],
-        budget: &Budget,
-    ) -> Option<bool> {
-        let variant = (Value::Nil, Vec::from_iter(0..history.len() as u32));
-        let (key, indices) = &variant;
-        for start in starts {
-            let warm = self.warm_model(start, object.indices);
-            let model = warm.as_deref().unwrap_or(object.model);
-            let verdict = match object.property.decide {
-                Decide::EachObject(decide) if !object.is_about_linearizability() => {
-                    let objects = std::slice::from_ref(&variant);
-                    decide(&Subject { history, model, objects, shrink: Shrink::Off }, &variant, budget)
-                }
-                _ => decide_with(model, history, key, indices, Engine::Auto, budget),
-            };
-            if !verdict.is_violation()? {
-                return Some(true);
-            }
-        }
-        Some(false)
-    }
-
-    /// The starts that these operations allow. [`Start::Absent`] is the one that the model and its options give.
-    pub(super) fn possible_starts(&self, object: &Violated<'_>, operations: &[u32]) -> Option<Vec<Start>> {
-        if object.knows_start() || self.redis_model(&object.example.partition).is_some() {
-            return Some(vec![Start::Absent]);
-        }
-        let observe = if object.begins_late { FirstObservations::of } else { FirstObservations::in_file };
-        self.has_single_values().then(|| observe(object.model, self.history, operations).candidates)
-    }
+    let observe = if object.begins_late { FirstObservations::of } else { FirstObservations::in_file };
+    check.has_single_values().then(|| observe(object.model, check.history, operations).candidates)
 }
 
 /// The history up to the return of the read, which has another result.

@@ -73,77 +73,75 @@ struct Violated<'a> {
     stop: &'a Stop,
 }
 
-impl Prepared<'_> {
-    /// Adds the conclusion to one of so many violations.
-    pub(super) fn add_conclusion(
-        &self,
-        property: &'static PropertyEntry,
-        example: &mut Counterexample,
-        violations: usize,
-    ) {
-        let redis = self.redis_model(&example.partition).map(RedisString::literal);
-        let object = Violated {
-            history: self.history,
-            model: redis.as_ref().map_or(self.model.cold(), |model| model),
-            options: Options(&self.options),
-            // The definitions are about one key, and each of several tied keys is valid alone.
-            indices: if matches!(example.engine, TIED_KEYS | ATOMIC) {
-                &[]
-            } else {
-                self.operations_on(&example.partition)
-            },
-            example,
-            property,
-            begins_late: self.history.begins_late() && !self.query.start_is_known,
-            violations,
-            passes: Cell::new(0),
-            stop: &self.query.budget.stop,
-        };
-        let Some(position) = concluding_step(&example.step_kinds()) else { return };
-        let Some(stated) = example.stated_conclusion(self.history, |index| object.only_reads(index)) else { return };
-        let has_name = stated.name() != AnomalyName::NoValidOrder;
-
-        let is_final = is_final(self.history, example.because[position].kind, has_name);
-        let defined = if is_final { None } else { object.occurrence(self.entry.family) };
-        // The name of a cycle behind a seeding transaction gives way to that of a stale read, which baselines may have.
-        let is_settled = defined.is_some() || has_name && !object.is_seeded();
-        let newly_named = if is_settled { None } else { self.entangled(&object) };
-        let renamed = newly_named.or_else(|| object.as_lost_update(defined.as_ref()?));
-        let former_mark = renamed.as_ref().map(|renamed| renamed.formerly(defined.as_ref().unwrap_or(&stated).name()));
-        let mut defined = renamed.or(defined);
-        let has_context = !self.has_transactions() && self.custom.is_none();
-        let context = has_context.then(|| context::of_contradicted_write(&object, defined.as_ref().unwrap_or(&stated)));
-
-        let culprit = defined.as_ref().or(has_name.then_some(&stated)).map(|conclusion| conclusion.operation);
-        let legal = self.legal_results(&object, culprit).filter(LegalResults::are_several);
-        if let Some(legal) = legal.as_ref().filter(|_| !is_final && (defined.is_some() || !has_name)) {
-            let result = Sentence::about(legal.read, object.result(legal.read));
-            defined.get_or_insert(Conclusion::new(AnomalyName::NoValidOrder, legal.read, None, result));
-            if self.has_single_values() && legal.is_complete && object.is_about_linearizability() {
-                legal.state_in(example, self.history);
-            }
-        }
-
-        let is_defined = defined.is_some();
-        let mut conclusion = defined.unwrap_or(stated);
-        if let Some(legal) = legal.filter(|legal| legal.read == conclusion.operation) {
-            conclusion.legal = Some(legal.to_string());
-        }
-
-        if let Some(loss) = example.because[position + 1..].iter().find(|step| step.kind == "lost") {
-            conclusion.clauses.push(Clause { text: format!("; {}", loss.text), operation: Some(loss.from) });
-        }
-
-        example.because.extend(context.into_iter().flatten());
-        if is_defined {
-            example.because.retain(|step| step.kind != "anomaly");
-            example.because.extend(former_mark.flatten());
-            example.because.push(conclusion.step());
+/// Adds the conclusion to one of so many violations.
+pub(super) fn add_conclusion(
+    check: &Prepared<'_>,
+    property: &'static PropertyEntry,
+    example: &mut Counterexample,
+    violations: usize,
+) {
+    let redis = check.redis_model(&example.partition).map(RedisString::literal);
+    let object = Violated {
+        history: check.history,
+        model: redis.as_ref().map_or(check.model.cold(), |model| model),
+        options: Options(&check.options),
+        // The definitions are about one key, and each of several tied keys is valid alone.
+        indices: if matches!(example.engine, TIED_KEYS | ATOMIC) {
+            &[]
         } else {
-            example.because[position].text += &conclusion.legal_results();
+            check.operations_on(&example.partition)
+        },
+        example,
+        property,
+        begins_late: check.history.begins_late() && !check.query.start_is_known,
+        violations,
+        passes: Cell::new(0),
+        stop: &check.query.budget.stop,
+    };
+    let Some(position) = concluding_step(&example.step_kinds()) else { return };
+    let Some(stated) = example.stated_conclusion(check.history, |index| object.only_reads(index)) else { return };
+    let has_name = stated.name() != AnomalyName::NoValidOrder;
+
+    let is_final = is_final(check.history, example.because[position].kind, has_name);
+    let defined = if is_final { None } else { object.occurrence(check.entry.family) };
+    // The name of a cycle behind a seeding transaction gives way to that of a stale read, which baselines may have.
+    let is_settled = defined.is_some() || has_name && !object.is_seeded();
+    let newly_named = if is_settled { None } else { entangled::anomaly(check, &object) };
+    let renamed = newly_named.or_else(|| object.as_lost_update(defined.as_ref()?));
+    let former_mark = renamed.as_ref().map(|renamed| renamed.formerly(defined.as_ref().unwrap_or(&stated).name()));
+    let mut defined = renamed.or(defined);
+    let has_context = !check.has_transactions() && check.custom.is_none();
+    let context = has_context.then(|| context::of_contradicted_write(&object, defined.as_ref().unwrap_or(&stated)));
+
+    let culprit = defined.as_ref().or(has_name.then_some(&stated)).map(|conclusion| conclusion.operation);
+    let legal = legal::results(check, &object, culprit).filter(LegalResults::are_several);
+    if let Some(legal) = legal.as_ref().filter(|_| !is_final && (defined.is_some() || !has_name)) {
+        let result = Sentence::about(legal.read, object.result(legal.read));
+        defined.get_or_insert(Conclusion::new(AnomalyName::NoValidOrder, legal.read, None, result));
+        if check.has_single_values() && legal.is_complete && object.is_about_linearizability() {
+            legal.state_in(example, check.history);
         }
-        example.conclusion = Some(conclusion);
     }
+
+    let is_defined = defined.is_some();
+    let mut conclusion = defined.unwrap_or(stated);
+    if let Some(legal) = legal.filter(|legal| legal.read == conclusion.operation) {
+        conclusion.legal = Some(legal.to_string());
+    }
+
+    if let Some(loss) = example.because[position + 1..].iter().find(|step| step.kind == "lost") {
+        conclusion.clauses.push(Clause { text: format!("; {}", loss.text), operation: Some(loss.from) });
+    }
+
+    example.because.extend(context.into_iter().flatten());
+    if is_defined {
+        example.because.retain(|step| step.kind != "anomaly");
+        example.because.extend(former_mark.flatten());
+        example.because.push(conclusion.step());
+    } else {
+        example.because[position].text += &conclusion.legal_results();
+    }
+    example.conclusion = Some(conclusion);
 }
 
 impl Counterexample {

@@ -3,6 +3,7 @@
 //! A part of a batch that no other command on its key competes with can take effect at any moment of its interval. So only the
 //! keys of batches with two contended parts are searched together, and most recordings have few of those.
 
+use super::Commands;
 use crate::Shrink;
 use crate::budget::Budget;
 use crate::explain::words;
@@ -11,17 +12,16 @@ use crate::history::{Status, Value};
 use crate::models::redis::{RedisKeys, RedisString};
 use crate::order::Sort;
 use crate::properties::{Object, Subject, linearizability};
-use crate::query::Prepared;
 use crate::verdict::{Because, Cause, CauseKind, Counterexample, Outcome, Verdict};
 use std::collections::{BTreeMap, BTreeSet};
 
 /// The engine of the counterexamples.
 pub(in crate::query) const ATOMIC: &str = "atomic-batches";
 
-impl Prepared<'_> {
+impl Commands<'_, '_> {
     pub(in crate::query) fn with_atomic_batches(&self, mut outcome: Outcome, budget: &Budget) -> Outcome {
-        let is_finished = self.query.fail_fast && !outcome.violated.is_empty();
-        if !self.checks_commands() || outcome.property != linearizability::ENTRY.id || is_finished {
+        let is_finished = self.check.query.fail_fast && !outcome.violated.is_empty();
+        if !self.check.checks_commands() || outcome.property != linearizability::ENTRY.id || is_finished {
             return outcome;
         }
 
@@ -58,14 +58,14 @@ impl Prepared<'_> {
 
     /// The contended parts of each batch on the valid keys, in order. A batch with an error may have been applied in part.
     fn contended_batches(&self, is_valid: impl Fn(&Value) -> bool) -> Vec<Vec<u32>> {
-        let field = |field: CommandField, index: u32| field.of(self.history.fields(index as usize));
+        let field = |field: CommandField, index: u32| field.of(self.check.history.fields(index as usize));
         let mut batches: BTreeMap<&Value, Vec<u32>> = BTreeMap::new();
-        for (key, indices) in &self.objects {
+        for (key, indices) in &self.check.objects {
             if !is_valid(key) || indices.iter().all(|&index| field(CommandField::Batch, index).is_none()) {
                 continue;
             }
             for index in
-                self.contended(indices).into_iter().filter(|&it| self.history.operation(it).status == Status::Ok)
+                self.contended(indices).into_iter().filter(|&it| self.check.history.operation(it).status == Status::Ok)
             {
                 if let Some(batch) = field(CommandField::Batch, index) {
                     batches.entry(batch).or_default().push(index);
@@ -80,7 +80,7 @@ impl Prepared<'_> {
 
     /// The operations of a key that overlap others, unless all of those read the same value.
     fn contended(&self, indices: &[u32]) -> Vec<u32> {
-        let history = self.history;
+        let history = self.check.history;
         let is_read = |index: u32| history.function(index as usize) == "get";
         let mut by_call = indices.to_vec();
         by_call.retain(|&index| !is_read(index) || history.operation(index).status == Status::Ok);
@@ -102,7 +102,9 @@ impl Prepared<'_> {
     fn connected(&self, mut batches: Vec<Vec<u32>>) -> Vec<RedisKeys> {
         let mut by_key: BTreeMap<&Value, Vec<usize>> = BTreeMap::new();
         for (batch, parts) in batches.iter().enumerate() {
-            parts.iter().for_each(|&index| by_key.entry(&self.history.operation(index).key).or_default().push(batch));
+            parts
+                .iter()
+                .for_each(|&index| by_key.entry(&self.check.history.operation(index).key).or_default().push(batch));
         }
 
         let premises = self.premises();
@@ -112,11 +114,14 @@ impl Prepared<'_> {
             let mut reached = vec![first];
             while let Some(key) = reached.pop() {
                 let Some(own) = by_key.remove(key) else { continue };
-                group.keys.push((key.clone(), RedisString::new(self.history, self.operations_on(key), &premises)));
+                group.keys.push((
+                    key.clone(),
+                    RedisString::new(self.check.history, self.check.operations_on(key), &premises),
+                ));
                 for parts in
                     own.into_iter().map(|batch| std::mem::take(&mut batches[batch])).filter(|it| !it.is_empty())
                 {
-                    reached.extend(parts.iter().map(|&index| &self.history.operation(index).key));
+                    reached.extend(parts.iter().map(|&index| &self.check.history.operation(index).key));
                     group.batches.insert(parts[0], parts);
                 }
             }
@@ -128,7 +133,8 @@ impl Prepared<'_> {
 
     /// The operations of a group, in which the first part of a batch stands for all.
     pub(in crate::query) fn object_of(&self, group: &RedisKeys) -> Object {
-        let all: BTreeSet<u32> = group.keys.iter().flat_map(|(key, _)| self.operations_on(key)).copied().collect();
+        let all: BTreeSet<u32> =
+            group.keys.iter().flat_map(|(key, _)| self.check.operations_on(key)).copied().collect();
         let represented: BTreeSet<u32> = group.batches.values().flat_map(|parts| &parts[1..]).copied().collect();
         (group.keys[0].0.clone(), Vec::from_iter(&all - &represented))
     }
@@ -137,7 +143,7 @@ impl Prepared<'_> {
         let object = self.object_of(group);
         let objects = std::slice::from_ref(&object);
         let decide = |model: &RedisKeys, shrink| {
-            linearizability::decide(&Subject { history: self.history, model, objects, shrink }, &object, budget)
+            linearizability::decide(&Subject { history: self.check.history, model, objects, shrink }, &object, budget)
         };
 
         // The two searches differ only if a batch has too many outcomes.
@@ -145,7 +151,7 @@ impl Prepared<'_> {
         if !matches!(narrow, Verdict::Violated(_)) {
             return narrow;
         }
-        match decide(group, self.query.shrink) {
+        match decide(group, self.check.query.shrink) {
             Verdict::Violated(found) => Verdict::Violated(vec![self.with_all_parts(group, &found[0])]),
             Verdict::Holds(_) => {
                 let detail = "a command on several keys has too many possible outcomes".to_owned();
@@ -157,8 +163,9 @@ impl Prepared<'_> {
 
     pub(in crate::query) fn with_all_parts(&self, group: &RedisKeys, found: &Counterexample) -> Counterexample {
         let from = found.failed_at.or(found.operations.last().copied()).unwrap_or_default();
-        let key = |index: u32| &self.history.operation(index).key;
-        let parts = group.parts(from).into_iter().map(|it| format!("`{}` of {}", words(self.history, it), key(it)));
+        let key = |index: u32| &self.check.history.operation(index).key;
+        let parts =
+            group.parts(from).into_iter().map(|it| format!("`{}` of {}", words(self.check.history, it), key(it)));
         let parts = parts.collect::<Vec<_>>().join(" with ");
 
         let text = format!("no order allows {parts} if MSET, MGET and transactions are atomic");

@@ -13,7 +13,7 @@ use crate::models::Options;
 use crate::models::redis::{Premises, RedisString};
 use crate::models::store::CONTENTS;
 use crate::properties::{Object, linearizability};
-use crate::query::despite_retries;
+use crate::query::gaps::Allowed;
 use crate::query::{Query, by_key, prepare};
 use crate::verdict::Verdict;
 use rayon::prelude::*;
@@ -106,7 +106,7 @@ impl History {
             Query { model: Some("kv"), shrink: Shrink::Off, budget: brief_budget(self.len()), ..Query::default() };
         let prepared = has_batches.then(|| prepare(self, &query).ok()).flatten();
         let property = &linearizability::ENTRY;
-        let Some(Verdict::Violated(examples)) = prepared.map(|it| despite_retries(&it, property, it.settle(property)))
+        let Some(Verdict::Violated(examples)) = prepared.map(|it| it.verdict_allowing(property, Allowed::Retries))
         else {
             return BTreeSet::new();
         };

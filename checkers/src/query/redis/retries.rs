@@ -15,17 +15,17 @@ impl Prepared<'_> {
         let keys: Vec<&Value> = self.keys().filter(|key| self.redis_model(key).is_some() && holds(key)).collect();
         let needs_retries = |key: &&Value| {
             // A key may also owe its pass to uncertain clocks.
-            !matches!(self.decide_with(Retries::Never, key), None | Some(Verdict::Holds(_)))
-                && !matches!(self.decide_with(Retries::Adjacent, key), Some(Verdict::Violated(_)))
+            !matches!(decide_with(self, Retries::Never, key), None | Some(Verdict::Holds(_)))
+                && !matches!(decide_with(self, Retries::Adjacent, key), Some(Verdict::Violated(_)))
         };
         keys.into_par_iter().filter(needs_retries).cloned().collect()
     }
+}
 
-    /// `None` if the key has no increments or appends.
-    fn decide_with(&self, retries: Retries, key: &Value) -> Option<Verdict> {
-        let indices = self.operations_on(key);
-        let model = self.redis_model(key)?.with_retries(retries, self.history, indices)?;
-        let subject = Subject { history: self.history, model: &model, objects: &self.objects, shrink: Shrink::Off };
-        Some(linearizability::decide(&subject, &(key.clone(), indices.to_vec()), &self.query.budget))
-    }
+/// `None` if the key has no increments or appends.
+fn decide_with(check: &Prepared<'_>, retries: Retries, key: &Value) -> Option<Verdict> {
+    let indices = check.operations_on(key);
+    let model = check.redis_model(key)?.with_retries(retries, check.history, indices)?;
+    let subject = Subject { history: check.history, model: &model, objects: &check.objects, shrink: Shrink::Off };
+    Some(linearizability::decide(&subject, &(key.clone(), indices.to_vec()), &check.query.budget))
 }

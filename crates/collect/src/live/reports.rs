@@ -2,6 +2,7 @@
 
 use causet_checkers::history::commands::UNKNOWN_WRITE;
 use causet_checkers::history::{History, Recording, Value};
+use causet_checkers::key_verdicts::{Keys, Withheld};
 use causet_checkers::models::{self, ModelEntry};
 use causet_checkers::online::Reporter;
 use causet_checkers::verdict::Verdict;
@@ -78,9 +79,8 @@ impl Reporter for Reports {
 
         let mut report = self.despite_offsets(&data);
         for result in report.results.iter_mut().filter(|result| is_withheld && result.answer == Answer::Holds) {
-            result.answer = Answer::Unknown;
-            result.cause =
-                Some(Unknown::new(UNKNOWN_VALUE, "a script or an unsupported write may have changed the key"));
+            let cause = Unknown::new(UNKNOWN_VALUE, "a script or an unsupported write may have changed the key");
+            result.withhold(Keys::All, Withheld::Passes, cause);
         }
 
         match report.errors.first() {
@@ -142,13 +142,9 @@ impl Reporter for Reports {
 
 /// A violation as an unknown verdict.
 fn withdrawn(result: &CheckResult, why: &str) -> CheckResult {
-    CheckResult {
-        answer: Answer::Unknown,
-        cause: Some(Unknown::new("missing-data", why)),
-        counterexamples: Vec::new(),
-        fingerprint: String::new(),
-        ..result.clone()
-    }
+    let mut result = result.clone();
+    result.withhold(Keys::All, Withheld::Violations, Unknown::missing_data(why));
+    result
 }
 
 /// The name of an object in reports, so that a correction can be told from that of another one.

@@ -188,6 +188,8 @@ fn read(source: &mut Source, into: &mut Reading) -> io::Result<()> {
     };
     let header =
         header.with_decimal_mark(mapping.decimal_mark.map(|mark| char::from(mark as u8))).with_dates(mapping.dates);
+    // The days of several files would be compared.
+    let header = if source.options().merges { header } else { header.with_relative_times(&table) };
     let (mut assembly, start) =
         (Assembly::new(source, &first_rows(&table, &header, &mapping), into.key_mode), source.at());
     let mut rows = TableRows::new(&mut *source, &header, start)?;

@@ -69,6 +69,9 @@ pub(super) struct Events {
     pub(super) keyed: std::collections::BTreeMap<Option<Value>, Vec<Option<Value>>>,
     /// Whether values are `[key value]`; `None` until an event decides it.
     tuples: Option<bool>,
+    is_mode_stated: bool,
+    /// Whether a call had a value such as `[1 nil]`, which speaks for pairs.
+    has_call_with_key: bool,
     /// Whether there was an invocation; a history of transactions may have only completions.
     invoked: bool,
     held: Vec<HeldEvent>,
@@ -99,6 +102,8 @@ impl Events {
         Self {
             keyed,
             tuples,
+            has_call_with_key: false,
+            is_mode_stated: tuples.is_some(),
             invoked: false,
             held,
             calls,
@@ -142,6 +147,9 @@ impl Events {
         if self.tuples.is_none() && (transaction || !may_be_tuple(&event)) {
             self.tuples = Some(false);
         }
+        self.has_call_with_key |= event.kind == Kind::Invoke
+            && event.function.as_deref() != Some("cas")
+            && event.value.as_pair().is_some_and(|(_, value)| value.is_nil());
         self.invoked |= event.kind == Kind::Invoke;
         if !self.invoked {
             return self.held.push(HeldEvent { event, is_split: false });
@@ -181,7 +189,8 @@ impl Events {
         {
             return completions_alone(self.held.into_iter().map(HeldEvent::whole), into);
         }
-        self.tuples.get_or_insert(true);
+        let is_split = *self.tuples.get_or_insert(true);
+        into.history.unstated_mut().pairs |= !is_split && !self.is_mode_stated && self.has_call_with_key;
         self.release(into);
         // Tests have clients log such events as the nemesis does. If the function is ever called, a call was lost instead.
         for Event { at, process, function, .. } in self.messages {

@@ -68,6 +68,8 @@ pub(crate) struct Header {
     decimal_mark: Option<char>,
     /// How dates are written, if the first rows show it.
     dates: Option<DateStyle>,
+    /// A date of the only day in the first rows, if the order of its day and month is unclear and does not matter.
+    only_day: Option<LocalDate>,
     /// The names of the columns, if the text has no line with them.
     given_names: Option<Vec<Value>>,
 }
@@ -164,6 +166,7 @@ impl Header {
             is_ragged: form.is_ragged,
             decimal_mark: decimal_mark(&head[start..], separator),
             dates: date_style(&head[start..], separator),
+            only_day: None,
             given_names: None,
         }
     }
@@ -199,6 +202,13 @@ impl Header {
         if let Some(integer) = integer(cell).filter(|_| self.dates != Some(DateStyle::Serial)) {
             return Ok(integer);
         }
+        if let Some(only_day) = &self.only_day
+            && (is_iso(cell) || LocalDate::parse(cell).is_some())
+        {
+            let date = local_date(cell).filter(|date| date.is_same_day(only_day));
+            let date = date.and_then(|date| date.resolved(Some(DateStyle::DayFirst))).ok_or(ANOTHER_DAY)?;
+            return Ok(Cell::Other(Value::str(&date.to_string())));
+        }
         if is_iso(cell) {
             return Ok(Cell::Text(cell));
         }
@@ -214,6 +224,12 @@ impl Header {
     /// The same table with this style of dates, if one is given.
     pub(crate) fn with_dates(self, style: Option<DateStyle>) -> Self {
         Self { dates: style.or(self.dates), ..self }
+    }
+
+    /// The same table if its times are only compared with each other. Dates of one day then need no order of day and month.
+    pub(crate) fn with_relative_times(self, table: &[u8]) -> Self {
+        let only_day = self.dates.is_none().then(|| only_day(table, self.separator)).flatten();
+        Self { only_day, ..self }
     }
 
     /// The same table with this decimal mark, if one is given.
@@ -401,6 +417,27 @@ fn date_style(table: &[u8], separator: u8) -> Option<DateStyle> {
         styles.extend(row.iter().filter_map(|cell| local_date(str::from_utf8(cell).ok()?)?.style()));
     }
     styles.pop_first().filter(|_| styles.is_empty())
+}
+
+const ANOTHER_DAY: &str = "the first rows do not show the order of day and month, and this one is of another day; set `dates` in \
+                           [history] to \"day-first\" or \"month-first\"";
+
+/// An ambiguous date, if all dates of a table are of its day.
+fn only_day(table: &[u8], separator: u8) -> Option<LocalDate> {
+    let mut only: Option<LocalDate> = None;
+    for row in reader(table, separator).into_byte_records().map_while(Result::ok) {
+        for cell in row.iter().filter_map(text) {
+            if is_iso(cell) {
+                return None;
+            }
+            let Some(date) = LocalDate::parse(cell) else { continue };
+            if date.resolved(None).is_some() || only.as_ref().is_some_and(|only| !only.is_same_day(&date)) {
+                return None;
+            }
+            only = Some(date);
+        }
+    }
+    only
 }
 
 /// The rows of a table, with their cells as text. Empty cells are omitted.

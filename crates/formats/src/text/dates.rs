@@ -85,6 +85,11 @@ impl LocalDate {
         }
     }
 
+    /// Whether it names the same day as another date, in either order of day and month.
+    pub(crate) fn is_same_day(&self, other: &Self) -> bool {
+        (self.day_first, self.month_first) == (other.day_first, other.month_first)
+    }
+
     /// `None` if the date is ambiguous, or contradicts the style of its table.
     pub(crate) fn resolved(&self, style: Option<DateStyle>) -> Option<DateTime> {
         let date = match style.or(self.style()) {

@@ -102,7 +102,7 @@ fn attempt(
     manifest.seed = trial.seed;
     manifest.epoch_ns = clock.epoch_ns() as i64;
     // This stays if the process is killed.
-    manifest.inconclusive = Some(Unknown::new("missing-data", "the run did not reach its end"));
+    manifest.inconclusive = Some(Unknown::missing_data("the run did not reach its end"));
     manifest.has_final_reads = Some(false);
     manifest.servers_trace_operations = cluster.traces_operations();
     let claim = Arc::new(claim(&trial.out).map_err(|error| match error.kind() {
@@ -147,8 +147,8 @@ fn attempt(
     let written = files::write_history(&trial.out, &operations, &nodes).and(surroundings.traces.finish(&span_files));
     if written.is_ok() {
         manifest.has_final_reads = Some(has_final_reads);
-        let failed = failures.first().map(|error| Unknown::new("missing-data", format!("the run failed: {error}")));
-        manifest.inconclusive = failed.or(stopped).or_else(|| Some(Unknown::new("missing-data", gap.clone()?)));
+        let failed = failures.first().map(|error| Unknown::missing_data(format!("the run failed: {error}")));
+        manifest.inconclusive = failed.or(stopped).or_else(|| Some(Unknown::missing_data(gap.clone()?)));
     }
     written.and(manifest.write(&trial.out)).map_err(in_folder)?;
     summary.files =

@@ -139,7 +139,7 @@ pub fn diff_paths(
         report.filtered.as_ref().is_some_and(|of| (of.reference.traces == 0) != (of.matching.traces == 0));
     if is_one_sided && !options.filter.conditions.is_empty() {
         let detail = "--where selects traces on one side only, so nothing is compared; omit it to see what changed";
-        report.cause.get_or_insert_with(|| Unknown::new("missing-data", detail));
+        report.cause.get_or_insert_with(|| Unknown::missing_data(detail));
     }
     Ok(report)
 }

@@ -1,34 +1,19 @@
 //! Checks histories, or the operations in traces: one verdict for each input and property.
 
-use super::clocks::KnownOrder;
+use super::clients::ClientFiles;
 use super::faults;
-use super::merge::in_order_of_time;
 use super::promises::{levels_of, with_promises_of};
-use super::readings::{ClientFiles, runs_backwards, weigh_times};
-use super::redact::redacted;
 use super::request::{CheckOptions, Source, known_as};
-use super::results::{STRONGEST, add_hidden_anomalies, ask_open_question, explain, has_nothing_for, judge};
-use super::silence::SilenceCheck;
 use super::suggest::renamed;
-use super::surroundings::SpanSurroundings;
-use super::unread::obstacle;
-use super::why::{Checked, Surroundings};
+use super::why::Surroundings;
 use super::workload::Workload;
 use crate::inputs::read::{can_be_read_only_once, read_places};
-use crate::{Context, Data, Done, Inputs, Limits};
-use causet_checkers::budget::{Budget, CheckStage, Stages};
-use causet_checkers::history::{History, Value};
-use causet_checkers::models::{self, Options};
-use causet_checkers::order::Sort;
-use causet_checkers::{Clocks, Doubt, Prepared, Query, prepare, properties};
-use causet_formats::{input, json_value};
-use causet_gate::config::FailOn;
-use causet_platform::external::{ModelProgram, ModelSession};
-use causet_report::outcome::{
-    Answer, CheckResult, Circumstances, InputAccount, InputError, RemarkKind, Report, Unknown, UnreadField,
-};
-use causet_why::CheckedAs;
-use std::collections::BTreeSet;
+use crate::{Context, Data, Done, Inputs};
+use causet_checkers::history::History;
+use causet_checkers::{Doubt, Query, models, prepare, properties};
+use causet_formats::input;
+use causet_platform::external::ModelProgram;
+use causet_report::outcome::{Answer, InputAccount, InputError, RemarkKind, Report, UnreadField};
 use std::path::Path;
 
 /// The formats that have no times, and so no property of real time.
@@ -45,7 +30,7 @@ pub fn check(data: &Data, options: &CheckOptions, context: &Context) -> Report {
         }
         options.history(history, data.merged.as_ref().unwrap_or(&data.inputs[*input]), data, context, &mut report);
     }
-    options.weigh_clients_in(data, 0, context, &mut report);
+    options.weigh_clients_in(data, context, &mut report);
     let others = options.without_traces_of_runs(data);
     let unchecked = others.as_ref().unwrap_or(data);
     if !unchecked.traces.is_empty() {
@@ -136,7 +121,7 @@ impl CheckOptions {
         mut done: impl FnMut(&Report),
     ) -> Option<Data> {
         let context = &self.reading(context);
-        let (mut clients, first, mut last) = (ClientFiles::default(), report.results.len(), None);
+        let (mut clients, mut last) = (ClientFiles::default(), None);
         let mut request = self.clone();
         request.traces.extend(super::why::files_with_traces(places));
         let places = &self.once_for_each_run(places);
@@ -160,7 +145,7 @@ impl CheckOptions {
             let again = Vec::from_iter(again.cloned());
             (again.len() == paths.len()).then(|| read_places(&again, how, context))
         };
-        self.weigh_clients(&clients, merge, first, context, report);
+        self.weigh_clients(&clients, merge, context, report);
         last
     }
 
@@ -252,21 +237,11 @@ impl CheckOptions {
             start_is_known: workload.start_is_known
                 || recorded.is_some()
                 || faults::is_simulated(Path::new(&input.path)),
+            is_partition: false,
+            // In Jepsen, the lines are the order of the events.
+            has_open_order: !is_of_jepsen && !self.is_segment && !context.reading().mapping.states_order(),
         };
-        let first = report.results.len();
-        options.each_promise(history, &source, context, report);
-
-        // In Jepsen, the lines are the order of the events.
-        let has_order = is_of_jepsen || self.is_segment || context.reading().mapping.states_order();
-        if !has_order && runs_backwards(history) {
-            let source = Source { witness: None, seeks_all_anomalies: false, ..source };
-            let by_time = in_order_of_time(history).map(|history| {
-                let mut other = Report::default();
-                options.for_verdict().each_promise(&history, &source, &context.silent(), &mut other);
-                other.results
-            });
-            weigh_times(by_time.as_deref(), first, report);
-        }
+        report.append(options.judge(history, &source, context));
         self.add_simulated_violation(&input.path, Some(history), report);
     }
 
@@ -296,256 +271,9 @@ impl CheckOptions {
             .map_err(|error| error.to_string())
     }
 
-    pub(crate) fn each_property(&self, history: &History, source: &Source<'_>, context: &Context, report: &mut Report) {
-        let context = context.within(Limits { timeout: self.timeout, ..Limits::default() });
-        let recorded = history;
-        let options = Options(&self.model_options);
-        let has_model = self.has_redis_model(source) && history.fits_redis_model(options);
-        let plain = (history.has_commands() && !has_model).then(|| history.to_plain(options, &json_value));
-        let history = plain.as_ref().map_or(history, |plain| &plain.history);
-
-        let comparable = history.with_comparable_values(&json_value);
-        let history = comparable.as_ref().unwrap_or(history);
-        let respelled = history.with_stated_spellings(options, &json_value);
-        let history = respelled.as_ref().unwrap_or(history);
-        let redacted =
-            source.program.is_none().then(|| redacted(history, &self.model_options, context.privacy())).flatten();
-        let history = redacted.as_ref().unwrap_or(history);
-
-        let first_result = report.results.len();
-        match source.program {
-            Some(program) => self.with_own_model(program, (history, source), &context, report),
-            None => self.with_model(None, history, source, &context, report),
-        }
-        self.weigh_numerals(recorded, source, first_result, &context, report);
-        if let Some(plain) = &plain {
-            self.name_translation(plain, source, first_result, report);
-        }
-        if source.run.as_ref().is_some_and(|run| run.inconclusive.is_some()) {
-            super::recorded_run::withhold_passes(&mut report.results[first_result..]);
-        }
-    }
-
-    /// Whether Redis commands are judged by their own rules. Other models get plain reads and writes.
-    pub(super) fn has_redis_model(&self, source: &Source<'_>) -> bool {
-        let is_kv = self.model.as_deref().is_none_or(|id| models::find(id).is_some_and(|model| model.id == "kv"));
-        is_kv && source.program.is_none()
-    }
-
-    pub(crate) fn circumstances<'a>(&'a self, source: &Source<'a>) -> Circumstances<'a> {
-        let Source { input, known_as, .. } = *source;
-        Circumstances { check: &self.name, input, known_as, options: &self.model_options, ..Circumstances::default() }
-    }
-
-    /// Checks each property against a built-in model, or against the one of a session.
-    pub(crate) fn with_model(
-        &self,
-        session: Option<&ModelSession>,
-        history: &History,
-        source: &Source<'_>,
-        context: &Context,
-        report: &mut Report,
-    ) {
-        let lost = source.lost.as_ref().filter(|_| !self.lenient).map(|lost| lost_data(lost));
-        // The clients of a run record every operation, with one clock.
-        let around = source.spans.filter(|_| source.run.is_none()).map(|it| SpanSurroundings::new(it, self.lenient));
-        let order = match history.is_empty() {
-            true => Ok(KnownOrder::Times(Clocks::Exact, None)),
-            false => {
-                self.order.of(history, source.spans, around).map_err(|missing| Unknown::new("missing-data", missing))
-            }
-        };
-        let of_run = Vec::from_iter(source.run.as_ref().map(|_| causet_lab::unchecked_results()));
-        let options = [&of_run, source.model_options, &self.model_options].concat();
-        let query = self.query(&options, session, source, context);
-        let prepare = || match session {
-            Some(session) => Ok(session.model().prepare(history, &query)),
-            None => prepare(history, &query),
-        };
-        let mut cause = context.stopped().or(lost);
-        let (mut prepared, mut unread, first_result) = (None, None, report.results.len());
-        // What a model of the user's has read is known only afterwards.
-        if session.is_none() {
-            prepared = (cause.is_none() && source.fields.is_some() && !history.is_empty()).then(prepare);
-            let ready = prepared.as_ref().and_then(|it| it.as_ref().ok());
-            (cause, unread) = self.unless_unread(cause, (history, ready), source, context, report);
-        }
-        let cause = cause.or(order.as_ref().err().cloned());
-        let cause_of =
-            |property: &str| cause.clone().or(super::recorded_run::undecidable(source.run.as_ref(), property));
-        let unchecked = |property: &str| match cause_of(property) {
-            Some(_) => Some(Answer::Unknown),
-            None => has_nothing_for(history, property).then_some(Answer::Empty),
-        };
-        let order = order.unwrap_or(KnownOrder::Times(Clocks::Exact, None));
-
-        // `strongest` uses whatever time is left, so it comes last.
-        let mut turns = Vec::from_iter(self.property_ids().filter(|id| source.property.is_none_or(|only| only == *id)));
-        turns.order_by_key(|id| *id == STRONGEST);
-        for property in turns {
-            let about = Circumstances { property, ..self.circumstances(source) };
-            let mut results = match unchecked(property) {
-                Some(answer) => Ok(vec![CheckResult::unchecked(history, answer, cause_of(property), &about)]),
-                None => prepared
-                    .get_or_insert_with(prepare)
-                    .as_ref()
-                    .map_err(Clone::clone)
-                    .and_then(|prepared| judge(history, (prepared, &query, &order), &about, source, context)),
-            };
-            if let Ok(results) = &mut results {
-                if let Some(Ok(prepared)) = prepared.as_ref().filter(|_| !self.is_segment) {
-                    ask_open_question(&mut results[0], prepared);
-                }
-                unread.iter().for_each(|unread| unread.withhold(results));
-                for result in results.iter_mut().filter(|_| source.seeks_all_anomalies) {
-                    add_hidden_anomalies(result, history, (&query, &order), &about, source);
-                }
-            }
-            match results {
-                // A model of the user's may find the result in any field.
-                Ok(results) if session.is_some() => self.add(results, report),
-                Ok(results) => self.add(source.unless_omitted(history, query.options, results), report),
-                Err(error) => {
-                    let message = explain(&error, history, &context.reading().mapping);
-                    report.errors.push(InputError { path: source.input.to_owned(), position: None, message });
-                    return;
-                }
-            }
-            let is_judged = context.stopped().is_none() && unchecked(property).is_none();
-            if let Some(Ok(prepared)) = prepared.as_ref().filter(|_| is_judged) {
-                report.add_caveats(source.input, RemarkKind::Assumption, prepared.assumptions());
-                report.add_caveats(source.input, RemarkKind::Warning, prepared.warnings(property));
-                if property == "linearizable" && history.has_commands() {
-                    self.name_retries(prepared, history, source, report);
-                }
-            }
-        }
-        self.restore_order(&mut report.results[first_result..]);
-
-        let has_other_order = !matches!(&order, KnownOrder::Times(clocks, _) if clocks.are_exact());
-        let how = CheckedAs { query: query.clone(), begins_late: source.spans.is_some(), has_other_order };
-        let checked = Checked { history, carrier: source.spans, how, first_result };
-        let prepared = prepared.and_then(Result::ok).filter(|_| cause.is_none());
-        self.explain(session, (&checked, prepared.as_ref()), source, context, report);
-        if cause.is_none() && session.is_none() {
-            let check =
-                SilenceCheck { history, query: &query, order: &order, about: self.circumstances(source), source };
-            let results = report.results[first_result..].iter_mut();
-            let warnings: BTreeSet<String> = results.filter_map(|result| check.show_excused(result)).collect();
-            report.remark(source.input, RemarkKind::Warning, warnings);
-        }
-    }
-
-    /// Puts results in the order of the properties. Those of other levels belong to `strongest`.
-    fn restore_order(&self, results: &mut [CheckResult]) {
-        let place = |property: &str| self.property_ids().position(|id| id == property);
-        results.order_by_key(|result| place(&result.property).or_else(|| place(STRONGEST)));
-    }
-
-    /// Says why the violations happened, and keeps the witness and what the page shows.
-    fn explain(
-        &self,
-        session: Option<&ModelSession>,
-        (checked, prepared): (&Checked<'_>, Option<&Prepared<'_>>),
-        source: &Source<'_>,
-        context: &Context,
-        report: &mut Report,
-    ) {
-        match session {
-            Some(session) if !session.confirm() || obstacle(&source.unread_in(session), context).is_some() => return,
-            Some(_) => source.surroundings.decline(checked, report),
-            None => source.surroundings.explain(checked, &self.rules, context, report),
-        }
-
-        // The whole history would have every key and value that the application stored.
-        let is_private =
-            source.spans.is_some() && self.rules.iter().any(causet_traces::extract::Rule::reads_statements);
-        if is_private && !context.privacy().shows_values() {
-            source.witness.inspect(|witness| witness.withhold());
-            return;
-        }
-
-        let holds = report.results[checked.first_result..].iter().all(|result| result.answer == Answer::Holds);
-        let wanted = source.witness.zip(prepared).filter(|_| holds);
-        let order = wanted.and_then(|(witness, prepared)| {
-            witness.find(
-                checked.history,
-                prepared,
-                &|operation| source.locate(checked.history, operation),
-                &checked.how.query.budget,
-            )
-        });
-        if !source.is_part {
-            context.exhibit_check(checked, &source.surroundings, prepared, order, report);
-        }
-    }
-
-    fn query<'a>(
-        &'a self,
-        options: &'a [(String, Value)],
-        session: Option<&ModelSession>,
-        source: &Source<'_>,
-        context: &Context,
-    ) -> Query<'a> {
-        Query {
-            model: self.model.as_deref(),
-            options,
-            start_is_known: source.start_is_known,
-            shrink: self.shrink,
-            fail_fast: self.fail_fast,
-            budget: self.budget(session, context),
-            ..Query::default()
-        }
-    }
-
-    fn budget(&self, session: Option<&ModelSession>, context: &Context) -> Budget {
-        let bytes = self.bytes.or(context.limits().memory);
-        let stop = session.map_or_else(|| context.stop().clone(), ModelSession::stop);
-        Budget { stop, bytes, steps: self.steps, stages: stages(context) }
-    }
-
     /// The ids of the properties, which the user may have given by their names in other tools.
     #[doc(hidden)]
     pub fn property_ids(&self) -> impl Iterator<Item = &str> {
         self.properties.iter().map(|name| properties::find(name).map_or(name.as_str(), |property| property.id))
     }
-
-    pub(crate) fn add(&self, results: Vec<CheckResult>, report: &mut Report) {
-        // A level that is required has a result of its own, so `strongest` need not explain it too.
-        let is_repeated = |result: &CheckResult| !result.counts && self.property_ids().any(|id| id == result.property);
-        report
-            .results
-            .extend(results.into_iter().filter(|result| !is_repeated(result)).map(|result| self.counted(result)));
-    }
-
-    /// Whether the verdict can fail the gate, according to `fail-on`.
-    fn counted(&self, result: CheckResult) -> CheckResult {
-        // Only `never` ignores missing data: it is not a limit of the search.
-        let missing = result.cause.as_ref().is_some_and(|cause| cause.kind == "missing-data");
-        let counts = match self.fail_on {
-            FailOn::Unknown => true,
-            FailOn::Violated => result.answer != Answer::Unknown || missing,
-            FailOn::Never => false,
-        };
-        // Beside a level that is required, the list of all levels is only information.
-        let is_listed =
-            result.property == STRONGEST && result.answer == Answer::Unknown && !missing && self.properties.len() > 1;
-        let counts = counts && result.counts && !is_listed;
-        CheckResult { counts, undecided_counts: self.fail_on == FailOn::Unknown, ..result }
-    }
-}
-
-/// Reports the stages of a check as progress.
-fn stages(context: &Context) -> Stages {
-    let context = context.clone();
-    Stages::new(move |stage| {
-        context.begin(match stage {
-            CheckStage::Deciding => "checking",
-            CheckStage::Minimizing => "minimizing counterexamples",
-        });
-    })
-}
-
-fn lost_data(lost: &str) -> Unknown {
-    Unknown::new("missing-data", format!("{lost}; `lenient` checks the rest"))
 }

@@ -59,6 +59,7 @@ fn by_time(parts: &[Part<'_>]) -> (History, Option<String>) {
         .for_each(|value| builder.set_initial(value.clone()));
     let unstated = builder.unstated_mut();
     unstated.absent_value = parts.iter().any(|part| part.history.unstated().absent_value);
+    unstated.pairs = parts.iter().any(|part| part.history.unstated().pairs);
     unstated.time_unit = parts.iter().any(|part| part.history.unstated().time_unit);
     for ((call, ret), Part { history, name, file }, index) in operations {
         let (operation, own) = (history.operation(index as u32), history.process(index));

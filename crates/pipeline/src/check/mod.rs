@@ -1,18 +1,20 @@
 //! Checks histories and the operations in spans, and explains their violations.
 //!
+//! `histories` and `spans` turn inputs into a history, and `judge` has the way from there to its results.
 //! For a Jepsen or Maelstrom run, `workload` chooses the model, the initial state and the properties. `acknowledgments` checks
 //! the traces of real servers for answers before a sync.
 
 pub(super) mod acknowledgments;
+pub(super) mod clients;
 pub(super) mod clocks;
 pub(super) mod faults;
 mod hidden;
 pub(super) mod histories;
 mod instances;
 pub mod journal;
+mod judge;
 mod losses;
 pub(super) mod merge;
-mod numerals;
 pub(super) mod once;
 pub(super) mod own_model;
 pub(super) mod promises;

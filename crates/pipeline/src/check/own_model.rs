@@ -55,10 +55,10 @@ impl CheckOptions {
     pub(crate) fn with_own_model(
         &self,
         program: &ModelProgram,
-        (history, source): (&History, &Source<'_>),
+        history: &History,
+        source: &Source<'_>,
         context: &Context,
-        report: &mut Report,
-    ) {
+    ) -> Report {
         let (mut ids, mut needs) = (Vec::new(), Needs::default());
         let checked = ModelProcess::start(program, self.supervision(program, context)).and_then(|process| {
             loop {
@@ -73,7 +73,7 @@ impl CheckOptions {
             }
         });
         let cause = match checked {
-            Ok(part) => return report.append(part),
+            Ok(report) => return report,
             Err(Failure::Stopped) => context.stopped(),
             Err(Failure::Memory(limit)) => Some(Unknown::new(
                 "memory",
@@ -81,24 +81,26 @@ impl CheckOptions {
             )),
             Err(Failure::Needs(_)) => {
                 let message = format!("{} broke the protocol: it asked for what it was given", program.described());
-                return report.errors.push(InputError { path: source.input.to_owned(), position: None, message });
+                return Report { errors: vec![error(&message, &[], history, source)], ..Report::default() };
             }
             Err(Failure::Error { message, operations }) => {
                 let first = |id: &u32| ids.iter().position(|known| known == id);
                 let indices: Vec<usize> = operations.iter().filter_map(first).take(MAX_NAMED).collect();
                 let message = format!("{} {message}", program.described());
-                return report.errors.push(error(&message, &indices, history, source));
+                return Report { errors: vec![error(&message, &indices, history, source)], ..Report::default() };
             }
         };
-        self.add_unknown(cause.as_ref(), history, source, report);
+        self.unknown(cause.as_ref(), history, source)
     }
 
-    fn add_unknown(&self, cause: Option<&Unknown>, history: &History, source: &Source<'_>, report: &mut Report) {
+    fn unknown(&self, cause: Option<&Unknown>, history: &History, source: &Source<'_>) -> Report {
         let unknown = |property| {
             let about = Circumstances { property, model: &source.model_name(""), ..self.circumstances(source) };
             CheckResult::unchecked(history, Answer::Unknown, cause.cloned(), &about)
         };
-        self.add(self.property_ids().map(unknown).collect(), report);
+        let mut report = Report::default();
+        self.add(self.property_ids().map(unknown).collect(), &mut report);
+        report
     }
 
     fn in_session(
@@ -108,8 +110,7 @@ impl CheckOptions {
         source: &Source<'_>,
         context: &Context,
     ) -> Result<Report, Failure> {
-        let mut part = Report::default();
-        self.with_model(Some(session), history, source, context, &mut part);
+        let mut part = self.with_model(Some(session), history, source, context);
         let is_violated = part.results.iter().any(|result| result.answer == Answer::Violated);
         let hint = is_violated.then(|| session.refused_unknown(history)).flatten().map(|index| {
             let example = words(history, index);
@@ -122,8 +123,7 @@ impl CheckOptions {
             if source.spans.is_none() {
                 cause.detail += ", or let the model read `op.fields`";
             }
-            part = Report::default();
-            self.add_unknown(Some(&cause), history, source, &mut part);
+            part = self.unknown(Some(&cause), history, source);
             part.results.iter_mut().for_each(|result| result.doubt = Some(causet_checkers::Doubt::UnreadField));
         }
         self.note_unread(source.input, fields, context, &mut part);

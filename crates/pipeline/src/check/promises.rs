@@ -21,13 +21,12 @@ const NOTHING_TO_CHECK: &str =
     "no operation has a promise that can be checked; `eventual` needs final reads after a pause, marked as `final`";
 
 impl CheckOptions {
-    pub(super) fn each_promise(&self, history: &History, source: &Source<'_>, context: &Context, report: &mut Report) {
-        let first_result = report.results.len();
+    pub(super) fn each_promise(&self, history: &History, source: &Source<'_>, context: &Context) -> Report {
         if !source.follows_promises || !history.declares_promises() || history.is_empty() {
-            self.each_property(history, source, context, report);
-            let advice = report.results[first_result..].iter().find_map(|result| weaker_levels(result, history));
+            let mut report = self.each_property(history, source, context);
+            let advice = report.results.iter().find_map(|result| weaker_levels(result, history));
             report.remark(source.input, RemarkKind::Warning, advice);
-            return;
+            return report;
         }
 
         let promised = PromisedHistory::new(history, self.model.as_deref(), &Vec::from_iter(self.property_ids()));
@@ -39,14 +38,12 @@ impl CheckOptions {
                 let given = self.model.clone().filter(|name| check.model.is_none() || models::find(name).is_some());
                 let model = given.or_else(|| check.model.map(str::to_owned));
                 let options = Self { model, properties: vec![check.property.to_owned()], ..self.clone() };
-                let mut own = Report::default();
-                options.each_property(&part, &Source { is_part: true, ..source.clone() }, context, &mut own);
-                parts.push(own);
+                parts.push(options.each_property(&part, &Source { is_part: true, ..source.clone() }, context));
             }
         }
 
         let has_parts = !parts.is_empty();
-        add_parts(parts, report);
+        let mut report = joined(parts);
         if has_parts {
             let unchecked = promised.unchecked(|_| true);
             let checked = counted(history.len() as u64 - unchecked, "operation");
@@ -58,12 +55,13 @@ impl CheckOptions {
             report.add_caveats(source.input, RemarkKind::Assumption, Vec::from_iter(caveat));
         } else {
             let about = Circumstances { property: "promise", ..self.circumstances(source) };
-            let cause = Some(Unknown::new("missing-data", NOTHING_TO_CHECK));
-            self.add(vec![CheckResult::unchecked(history, Answer::Unknown, cause, &about)], report);
+            let cause = Some(Unknown::missing_data(NOTHING_TO_CHECK));
+            self.add(vec![CheckResult::unchecked(history, Answer::Unknown, cause, &about)], &mut report);
         }
 
-        let checked = Checked { history, carrier: source.spans, how: CheckedAs::from_known_start(), first_result };
-        context.exhibit_check(&checked, &source.surroundings, None, None, report);
+        let checked = Checked { history, carrier: source.spans, how: CheckedAs::from_known_start() };
+        context.exhibit_check(&checked, &source.surroundings, None, None, &report);
+        report
     }
 
     /// The history with the Redis commands of `raft` and `cache` as operations of a model, and the options for that model.
@@ -84,7 +82,7 @@ impl CheckOptions {
 }
 
 /// A random workload may have no response or no read at some level. That is no gap if another level has tested something.
-fn add_parts(mut parts: Vec<Report>, report: &mut Report) {
+fn joined(mut parts: Vec<Report>) -> Report {
     let is_empty = |part: &Report| part.answer() == Some(Answer::Empty);
     if !parts.iter().all(is_empty) {
         parts.retain(|part| !is_empty(part));
@@ -92,11 +90,13 @@ fn add_parts(mut parts: Vec<Report>, report: &mut Report) {
 
     let is_untested = |result: &CheckResult| result.doubt == Some(Doubt::NothingTested);
     let is_tested = parts.iter().flat_map(|part| &part.results).any(|result| !is_untested(result));
+    let mut report = Report::default();
     for mut part in parts {
         part.results.iter_mut().filter(|result| is_tested && is_untested(result)).for_each(CheckResult::settle);
         part.errors.retain(|error| !report.errors.contains(error));
         report.append(part);
     }
+    report
 }
 
 /// Says so if a counterexample has operations whose level may promise less than the property that was checked.

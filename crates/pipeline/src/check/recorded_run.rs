@@ -5,6 +5,7 @@ use super::request::known_as;
 use crate::CheckOptions;
 use causet_checkers::explain::AnomalyName;
 use causet_checkers::history::{History, Value};
+use causet_checkers::key_verdicts::{Keys, Withheld};
 use causet_checkers::models;
 use causet_checkers::verdict::{Clause, Conclusion};
 use causet_formats::json_value;
@@ -52,7 +53,7 @@ impl CheckOptions {
             // It may be that of a run which violated an invariant.
             Err(error) => {
                 let detail = format!("truth.json: {error}; to check {input} without it, move it away");
-                report.cause.get_or_insert(Unknown::new("missing-data", detail));
+                report.cause.get_or_insert(Unknown::missing_data(detail));
                 return;
             }
         };
@@ -106,7 +107,7 @@ pub(crate) fn note_recorded_run(file: &str, input: &str, report: &mut Report) ->
     // An unreadable manifest may be that of a run that failed.
     let cause = match &run {
         Ok(run) => run.inconclusive.clone(),
-        Err(error) => Some(Unknown::new("missing-data", format!("{error}; to check {input} without it, move it away"))),
+        Err(error) => Some(Unknown::missing_data(format!("{error}; to check {input} without it, move it away"))),
     };
     report.cause = report.cause.take().or(cause);
     run.ok()
@@ -122,7 +123,7 @@ pub(crate) fn undecidable(run: Option<&RunManifest>, property: &str) -> Option<U
     // These take the last read of a process for the final state.
     let needs_final_reads = matches!(property, "durable" | "eventual");
     (needs_final_reads && run.is_some_and(RunManifest::lacks_final_reads))
-        .then(|| Unknown::new("missing-data", "the run ended before its final reads"))
+        .then(|| Unknown::missing_data("the run ended before its final reads"))
 }
 
 pub(crate) fn options(model: &str, properties: &[String]) -> CheckOptions {
@@ -132,7 +133,7 @@ pub(crate) fn options(model: &str, properties: &[String]) -> CheckOptions {
 /// What holds in a run that failed, or tested too little, is no pass.
 pub(crate) fn withhold_passes(results: &mut [CheckResult]) {
     for result in results.iter_mut().filter(|result| result.answer == Answer::Holds) {
-        result.answer = Answer::Unknown;
-        result.cause = Some(Unknown::new("missing-data", "no violation, but the run has failed or tested too little"));
+        let cause = Unknown::missing_data("no violation, but the run has failed or tested too little");
+        result.withhold(Keys::All, Withheld::Passes, cause);
     }
 }

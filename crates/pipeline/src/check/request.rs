@@ -114,6 +114,18 @@ pub(crate) struct Source<'a> {
     pub model_options: &'a [(String, Value)],
     /// Whether the model's initial state is the one that the input began with.
     pub start_is_known: bool,
+    /// Whether the history has only some of the keys, so that the driver of a cluster tries the guesses about all.
+    pub is_partition: bool,
+    /// Whether nothing says if the lines or the times have the order of its events.
+    pub has_open_order: bool,
+}
+
+impl Source<'_> {
+    /// The same for a reading of which only the verdict is wanted.
+    pub(super) fn for_verdict(&self) -> Self {
+        let surroundings = Surroundings { file: self.surroundings.file, ..Surroundings::default() };
+        Self { witness: None, seeks_all_anomalies: false, surroundings, ..self.clone() }
+    }
 }
 
 /// An absolute path, made without access to the file system.
@@ -129,6 +141,19 @@ pub(crate) fn known_as(folder: &Path, input: &str) -> String {
 }
 
 impl CheckOptions {
+    /// The same for a reading of which only the verdict is wanted.
+    pub(super) fn for_verdict(&self) -> Self {
+        Self {
+            shrink: Shrink::Off,
+            fail_fast: false,
+            traces: Vec::new(),
+            witness: None,
+            always_explains: false,
+            seeks_all_anomalies: false,
+            ..self.clone()
+        }
+    }
+
     pub(crate) fn period_in(&self, spans: &SpanStore) -> Period {
         let time = |moment: Moment| {
             let latest = spans.iter().map(|span| span.start()).max().unwrap_or(0);

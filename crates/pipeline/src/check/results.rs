@@ -8,12 +8,15 @@ use super::suggest::{renaming_advice, suggestion};
 use crate::Context;
 use causet_checkers::budget::Budget;
 use causet_checkers::history::History;
+use causet_checkers::key_verdicts::{KeyVerdicts, Keys, Withheld};
 use causet_checkers::properties::{Standing, TimeUse, overall};
 use causet_checkers::verdict::Verdict;
 use causet_checkers::{Doubt, Outcome, Prepared, Query, QueryError, models, prepare, properties};
 use causet_formats::HistoryMapping;
 use causet_platform::external::ModelProgram;
-use causet_report::outcome::{Answer, CheckResult, Circumstances, LevelAnswer, Measured, ViolatingOperation};
+use causet_report::outcome::{
+    Answer, CheckResult, Circumstances, LevelAnswer, Measured, Uncertainty, ViolatingOperation,
+};
 use causet_traces::causal::{place, span_ref};
 use causet_traces::store::ReadPosition;
 use std::collections::BTreeSet;
@@ -48,7 +51,7 @@ pub(crate) fn judge(
         let outcome = order.check(prepared, about.property)?;
         let mut result = result_of(history, &outcome, about, source, since(begin));
         advise_on_names(&mut result, history, outcome.model, &context.reading().mapping);
-        source.locate_doubt(&mut result, history, prepared);
+        source.locate_quoted(&mut result, history, outcome.quoted_operation);
         return Ok(vec![result]);
     }
     if let KnownOrder::Times(clocks, _) = order {
@@ -61,25 +64,24 @@ pub(crate) fn judge(
     let verdict = overall(&levels);
     let model = &source.model_name(prepared.model());
     let about = Circumstances { elapsed_ms: since(begin), model, ..about.clone() };
-    let mut results = vec![CheckResult {
+    let mut list = CheckResult {
         levels: levels.iter().map(level_answer).collect(),
         counterexamples: Vec::new(),
         ..CheckResult::new(history, &verdict, &about)
-    }];
-    unless_silent(&mut results[0]);
-    source.locate_doubt(&mut results[0], history, prepared);
+    };
+    unless_silent(&mut list);
+
+    let mut violated = Vec::new();
     for level in levels.iter().filter(|level| level.is_limit && level.holds == Some(false)) {
         let Some(outcome) = &level.outcome else { continue };
         let about = Circumstances { property: level.level, ..about.clone() };
         // The question was which levels hold, not whether this one does.
-        results.push(CheckResult { counts: false, ..result_of(history, outcome, &about, source, 0.0) });
+        violated.push(CheckResult { counts: false, ..result_of(history, outcome, &about, source, 0.0) });
     }
-    if results.len() > 1 && results[1..].iter().all(CheckResult::suspects_skew) {
-        for level in results[0].levels.iter_mut().filter(|level| level.answer == Answer::Violated) {
-            level.answer = Answer::Unknown;
-        }
+    if !violated.is_empty() && violated.iter().all(CheckResult::suspects_skew) {
+        list.levels.iter_mut().filter(|level| level.answer == Answer::Violated).for_each(LevelAnswer::withhold);
     }
-    Ok(results)
+    Ok([vec![list], violated].concat())
 }
 
 /// Takes back a pass that the history could not have failed.
@@ -89,7 +91,7 @@ pub(super) fn ask_open_question(result: &mut CheckResult, prepared: &Prepared<'_
     }
     match prepared.open_question(&result.property) {
         Some(question) if question.cause != Doubt::EqualTimes || result.property != STRONGEST => {
-            result.ask(question.cause, &question.text);
+            result.withhold(Keys::All, Withheld::Both, Uncertainty::asking(question.cause, &question.text));
         }
         _ if result.property == STRONGEST && prepared.has_one_time() => withhold_real_time(&mut result.levels),
         _ => {}
@@ -100,7 +102,7 @@ pub(super) fn ask_open_question(result: &mut CheckResult, prepared: &Prepared<'_
 fn withhold_real_time(levels: &mut [LevelAnswer]) {
     let needs_time = |id: &str| properties::find(id).is_some_and(|property| property.time != TimeUse::None);
     for level in levels.iter_mut().filter(|level| level.answer == Answer::Holds && needs_time(&level.level)) {
-        (level.answer, level.is_limit, level.measures) = (Answer::Unknown, false, Vec::new());
+        level.withhold();
     }
 
     let holding = levels.iter().filter(|level| level.answer == Answer::Holds);
@@ -161,7 +163,7 @@ pub(crate) fn has_nothing_for(history: &History, property: &str) -> bool {
 /// Without a single response, nothing could be wrong, and nothing was checked.
 fn unless_silent(result: &mut CheckResult) {
     if result.answer == Answer::Holds && result.pending == result.operations {
-        result.answer = Answer::Empty;
+        result.revise(KeyVerdicts::disregard_pass);
         result.levels.clear();
     }
 }

@@ -5,9 +5,8 @@ use super::request::Source;
 use super::results::{STRONGEST, result_of};
 use causet_checkers::history::commands::{MAX_UNEXPORTED_NANOS, SILENCE_STEP, SILENCE_SUSPECTED};
 use causet_checkers::history::{History, Loss, OPEN};
-use causet_checkers::verdict::CauseKind;
 use causet_checkers::{Query, prepare};
-use causet_report::outcome::{Answer, CheckResult, Circumstances, Reason, Violation};
+use causet_report::outcome::{Answer, CheckResult, Circumstances, Reason, Unknown, Violation};
 use causet_report::units::counted;
 
 /// A check of a history, which can be repeated with shorter silences.
@@ -24,7 +23,7 @@ impl SilenceCheck<'_> {
     ///
     /// Beside other counterexamples they would count as violations, so they are returned as a warning.
     pub(super) fn show_excused(&self, result: &mut CheckResult) -> Option<String> {
-        let lacks_data = result.cause.as_ref().is_some_and(|cause| cause.kind == CauseKind::MissingData.id());
+        let lacks_data = result.cause.as_ref().is_some_and(Unknown::is_missing_data);
         if !(lacks_data || result.undecided > 0) || result.property == STRONGEST {
             return None;
         }

@@ -8,14 +8,15 @@ use crate::Context;
 use crate::context::memory;
 use crate::inputs::proviso::Proviso;
 use causet_checkers::history::{History, Loss, OPEN, Period, Recording, Value};
+use causet_checkers::key_verdicts::{Keys, Withheld};
 use causet_checkers::models::Options;
-use causet_checkers::{Caveat, Doubt, PlainHistory, Prepared, Shrink};
+use causet_checkers::{Caveat, Doubt, PlainHistory, Prepared};
 use causet_formats::json_value;
 use causet_gate::config::FailOn;
 use causet_report::outcome::{Answer, CheckResult, InputError, Reason, RemarkKind, Report, Unknown};
 use causet_report::units::counted;
 use causet_traces::calls::Family;
-use causet_traces::extract::{self, CommandNumbers, Doubt as SpanDoubt, Extraction, Scope};
+use causet_traces::extract::{self, CommandNumbers, DoubtedSpan, Extraction, Scope};
 use causet_traces::store::SpanStore;
 use std::collections::BTreeSet;
 
@@ -104,6 +105,10 @@ impl CheckOptions {
         recording.has_certain_losses = !recording.losses.is_empty() || !recording.losses_by_key.is_empty();
         recording.losses.extend_from_slice(source.losses);
         recording.losses.append(&mut losses.periods);
+        // The clients of a run or a simulation share one clock, whatever their hosts are called.
+        if source.run.is_some() || extraction.has_simulated_start {
+            recording.hosts.clear();
+        }
 
         let history = history.recorded(recording.clone()).sampled(extraction.is_sampled && !self.lenient);
         let refused = extraction.refused.first().map(|(span, reason)| format!("{}: {reason}", id(*span)));
@@ -115,10 +120,9 @@ impl CheckOptions {
         let fields = attribute_fields(&extraction.unread_attributes(spans), spans, context.reading());
         let fields = (!fields.is_empty()).then_some(&fields[..]);
         let source = Source { spans: Some(spans), lost, start_is_known, fields, ..source };
-        let first = report.results.len();
-        options.each_promise(&history, &source, context, report);
-        name_serving_processes(&mut report.results[first..], spans);
-        let disputes = self.disputes(&extraction, recording, &source, context, &report.results[first..]);
+        let mut judged = options.judge(&history, &source, context);
+        name_serving_processes(&mut judged.results, spans);
+        let disputes = self.disputes(&extraction, recording, &source, context, &judged.results);
         extraction.doubts.extend(disputes);
         // Of several extractions, one accounts for the input.
         let is_accounted = source.property.is_none() || source.property == weaker;
@@ -126,18 +130,19 @@ impl CheckOptions {
             input.operations = history.len() as u64;
             extraction.unusable().into_iter().for_each(|(span, reason)| input.skipped.push(id(span), reason));
         }
-        for result in &mut report.results[first..] {
+        for result in &mut judged.results {
             state_assumptions(result, &history, &extraction);
             if let Some(doubt) = extraction.doubts.first() {
                 let detail = format!("{}: {}; `lenient` checks the rest", id(doubt.span), doubt.reason);
                 self.withhold(result, &history, &extraction.doubts, detail);
             }
             if let Some(missing) = losses.missing_operation.as_ref().filter(|_| !history.is_empty()) {
-                let anywhere = SpanDoubt::unverified(0, Vec::new(), String::new());
+                let anywhere = DoubtedSpan::unverified(0, Vec::new(), String::new());
                 self.withhold(result, &history, &[anywhere], format!("{missing}; `lenient` checks the rest"));
             }
             losses.warnings.extend(losses.warning_about(result));
         }
+        report.append(judged);
 
         if !history.is_empty() {
             report.remark(source.input, RemarkKind::Warning, losses.warnings);
@@ -175,20 +180,14 @@ impl CheckOptions {
 
         let text = format!("{} explained only by retries of `INCR` or `APPEND`", counted(keys.len() as u64, "key"));
         let detail = format!("{text}, or by writes that are not recorded; `lenient` accepts that");
-        self.withhold(result, history, &[SpanDoubt::unverified(0, keys, String::new())], detail);
+        self.withhold(result, history, &[DoubtedSpan::unverified(0, keys, String::new())], detail);
         if result.answer != Answer::Unknown {
             report.add_caveats(source.input, RemarkKind::Assumption, vec![Caveat { cause: Doubt::Retries, text }]);
         }
     }
 
     /// Says what a model without the rules of Redis got in place of them, and lets no result pass without the keys that it did not get.
-    pub(super) fn name_translation(
-        &self,
-        plain: &PlainHistory,
-        source: &Source<'_>,
-        first: usize,
-        report: &mut Report,
-    ) {
+    pub(super) fn name_translation(&self, plain: &PlainHistory, source: &Source<'_>, report: &mut Report) {
         if plain.expiries > 0 {
             let misses = counted(plain.expiries as u64, "read");
             let text = format!("beside {misses} that may have found a key expired, a `delete` stands for the expiry");
@@ -198,11 +197,11 @@ impl CheckOptions {
         let Some(position) = plain.omitted_positions.first() else { return };
         let span = source.spans.map_or(*position, |spans| spans.span(*position as usize).id());
         let detail = format!("span {span:016x}: {}", PlainHistory::WHY_OMITTED);
-        let doubts = [SpanDoubt::unverified(0, Vec::from_iter(plain.omitted_keys.iter().cloned()), String::new())];
+        let doubts = [DoubtedSpan::unverified(0, Vec::from_iter(plain.omitted_keys.iter().cloned()), String::new())];
 
         // These keys may be violated, which `lenient` does not accept.
         let strict = Self { lenient: false, ..self.clone() };
-        for result in &mut report.results[first..] {
+        for result in &mut report.results {
             strict.withhold(result, &plain.history, &doubts, detail.clone());
         }
     }
@@ -216,63 +215,42 @@ impl CheckOptions {
         source: &Source<'_>,
         context: &Context,
         known: &[CheckResult],
-    ) -> Vec<SpanDoubt> {
+    ) -> Vec<DoubtedSpan> {
         if extraction.disputed().next().is_none() {
             return Vec::new();
         }
-        let mut trusted = Report::default();
-        let options = Self { shrink: Shrink::Off, fail_fast: false, ..self.clone() };
-        options.each_promise(
-            &extraction.history_with_disputed_outputs().recorded(recording),
-            source,
-            context,
-            &mut trusted,
-        );
+        let history = extraction.history_with_disputed_outputs().recorded(recording);
+        let trusted = self.for_verdict().each_promise(&history, &source.for_verdict(), &context.silent());
         let (before, after) = (failing_keys(known), failing_keys(&trusted.results));
         let is_new = |key: &Value| [key, &Value::Nil].iter().any(|key| after.contains(key) && !before.contains(key));
         let reason =
             "it has the status error, and its output does not fit the other operations; set `causet.op.status`";
         let disputed = extraction.disputed().filter(|(_, key)| is_new(key));
-        disputed.map(|(span, key)| SpanDoubt::unverified(span, vec![key.clone()], reason.to_owned())).collect()
+        disputed.map(|(span, key)| DoubtedSpan::unverified(span, vec![key.clone()], reason.to_owned())).collect()
     }
 
     /// Lists the keys in doubt as undecided, and takes back a verdict that they hold.
-    fn withhold(&self, result: &mut CheckResult, history: &History, doubts: &[SpanDoubt], detail: String) {
-        let mut keys: BTreeSet<&Value> =
-            doubts.iter().flat_map(|doubt| &doubt.keys).filter(|key| !key.is_nil()).collect();
+    fn withhold(&self, result: &mut CheckResult, history: &History, doubts: &[DoubtedSpan], detail: String) {
+        let named = doubts.iter().flat_map(|doubt| &doubt.keys).filter(|key| !key.is_nil());
+        let keys = Vec::from_iter(BTreeSet::from_iter(named).into_iter().cloned());
         let checked: BTreeSet<&Value> = history.operations().iter().map(|operation| &operation.key).collect();
-        result.partitions += keys.difference(&checked).count() as u64;
-        let violated = result.counterexamples.iter().filter_map(|example| example.partition.as_deref());
-        for key in violated.chain(result.undecided_keys.iter().map(|key| &**key)) {
-            keys.remove(key);
+        result.partitions += keys.iter().filter(|key| !checked.contains(key)).count() as u64;
+
+        if result.is_violated_as_recorded() {
+            result.undecided_counts |= self.fail_on != FailOn::Never && !self.lenient;
+        } else if result.answer == Answer::Unknown {
+            result.counts = self.fail_on != FailOn::Never && (result.counts || !self.lenient);
         }
-        let added = keys.len() as u64;
-        result.undecided_keys.extend(keys.into_iter().cloned().map(Into::into));
-        result.undecided_keys.sort_by(|one, other| Value::cmp(one, other));
-        match if result.suspects_skew() { Answer::Violated } else { result.answer } {
-            Answer::Violated => {
-                // A baseline that accepts the violation must not accept what was not checked, even if its key is unknown.
-                result.undecided +=
-                    added.max(u64::from(doubts.iter().any(|doubt| doubt.keys.is_empty()) && result.undecided == 0));
-                result.undecided_counts |= self.fail_on != FailOn::Never && !self.lenient;
-            }
-            Answer::Holds if self.lenient => {}
-            // The keys in doubt may be why nothing was tested.
-            Answer::Unknown if result.awaits_other_parts() && !self.lenient => {
-                (result.cause, result.doubt) = (Some(Unknown::new("missing-data", detail)), None);
-            }
-            Answer::Holds | Answer::Empty => {
-                result.answer = Answer::Unknown;
-                result.cause = Some(Unknown::new("missing-data", detail));
-                result.measures.clear();
-            }
-            Answer::Unknown => result.counts = self.fail_on != FailOn::Never && (result.counts || !self.lenient),
-            Answer::Error => {}
+
+        if self.lenient && result.answer != Answer::Empty {
+            result.revise(|verdicts| verdicts.leave_out(&keys));
+        } else {
+            result.withhold(Keys::Only(&keys), Withheld::Passes, Unknown::missing_data(detail));
         }
-        for level in result.levels.iter_mut().filter(|level| level.answer == Answer::Holds && !self.lenient) {
-            level.answer = Answer::Unknown;
-            level.is_limit = false;
-            level.measures.clear();
+
+        // A baseline that accepts the violation must not accept what was not checked, even if its key is unknown.
+        if result.undecided == 0 && doubts.iter().any(|doubt| doubt.keys.is_empty()) {
+            result.revise(|verdicts| verdicts.leave_out(&[Value::Nil]));
         }
     }
 }

@@ -5,8 +5,9 @@ use causet_checkers::{SilentInstance, Surroundings};
 use causet_traces::calls::Family;
 use causet_traces::causal::ClockOffsets;
 use causet_traces::store::{ClockId, SpanStore, StoredSpan};
+use foldhash::HashSet;
 use std::collections::BTreeMap;
-use std::sync::{Mutex, OnceLock, PoisonError};
+use std::sync::{Arc, Mutex, OnceLock, PoisonError};
 
 /// Twice the interval at which the SDKs export a batch by default.
 const SILENCE_NANOS: u64 = 10_000_000_000;
@@ -29,17 +30,35 @@ impl<'s> SpanSurroundings<'s> {
         Self { spans, is_lenient, offsets: OnceLock::new(), corrections: Mutex::default() }
     }
 
-    fn ranges(&self, offsets: &ClockOffsets, history: &History, reference: StoredSpan<'_>) -> Option<Vec<Range>> {
-        let mut by_clock = BTreeMap::new();
+    fn offsets(&self) -> &ClockOffsets {
+        self.offsets.get_or_init(|| ClockOffsets::of_hosts(self.spans, &Family::new(self.spans)))
+    }
+
+    /// By process: the corrections of its clock. Where no call bounds it, or a clock was set meanwhile, it is trusted as far as
+    /// possible.
+    fn ranges(&self, history: &History, reference: StoredSpan<'_>) -> Option<Vec<Range>> {
+        let (processes, spans) = self.one_span_per_clock(history);
+        let unbounded = |_| vec![None; spans.len()];
+        let behind = self.offsets().from(reference, &spans).unwrap_or_else(unbounded);
+        let ahead = self.offsets().to(reference, &spans).unwrap_or_else(unbounded);
+
         let mut by_process: Vec<Option<Range>> = vec![None; history.processes().len()];
-        for (operation, span) in (0..).zip(spans_of(history).map(|span| self.spans.span(span))) {
-            let (least, greatest) =
-                *by_clock.entry(offsets.clock(span)).or_insert_with(|| range(offsets, reference, span));
-            let known = by_process[history.operation(operation).process as usize].get_or_insert((least, greatest));
-            *known = (least.min(known.0), greatest.max(known.1));
+        for (at, process) in processes.into_iter().enumerate() {
+            let (least, greatest) = (behind[at].map(i64::saturating_neg), ahead[at]);
+            let range = (least.unwrap_or(greatest.unwrap_or(0).min(0)), greatest.unwrap_or(least.unwrap_or(0).max(0)));
+            let known = by_process[process].get_or_insert(range);
+            *known = (range.0.min(known.0), range.1.max(known.1));
         }
         let ranges = Vec::from_iter(by_process.into_iter().map(Option::unwrap_or_default));
         ranges.iter().any(|range| *range != (0, 0)).then_some(ranges)
+    }
+
+    /// For each clock of each process: that process, and one of its spans.
+    fn one_span_per_clock(&self, history: &History) -> (Vec<usize>, Vec<StoredSpan<'s>>) {
+        let mut seen = HashSet::default();
+        let operations = (0..).zip(spans_of(history).map(|span| self.spans.span(span)));
+        let all = operations.map(|(operation, span)| (history.operation(operation).process as usize, span));
+        all.filter(|(process, span)| seen.insert((*process, span.resource_id().index()))).unzip()
     }
 }
 
@@ -48,21 +67,23 @@ pub(super) fn spans_of(history: &History) -> impl Iterator<Item = usize> {
     (0..history.len() + history.failed()).map_while(|operation| history.position(operation)).map(|span| span as usize)
 }
 
-/// The corrections of a span's clock. Where no call bounds it, or a clock was set meanwhile, it is trusted as far as possible.
-fn range(offsets: &ClockOffsets, reference: StoredSpan<'_>, span: StoredSpan<'_>) -> Range {
-    let most = |one, other| offsets.from(one, &[other]).ok().and_then(|most| most[0]);
-    let (least, greatest) = (most(reference, span).map(i64::saturating_neg), most(span, reference));
-    (least.unwrap_or(greatest.unwrap_or(0).min(0)), greatest.unwrap_or(least.unwrap_or(0).max(0)))
-}
-
 impl Surroundings for SpanSurroundings<'_> {
     fn corrections(&self, history: &History, reference: u32) -> Option<Vec<Range>> {
-        let offsets = self.offsets.get_or_init(|| ClockOffsets::of_hosts(self.spans, &Family::new(self.spans)));
         let reference = self.spans.span(history.position(reference as usize)? as usize);
-
         let mut known = self.corrections.lock().unwrap_or_else(PoisonError::into_inner);
-        let entry = known.entry(offsets.clock(reference));
-        entry.or_insert_with(|| self.ranges(offsets, history, reference)).clone()
+        known.entry(self.offsets().clock(reference)).or_insert_with(|| self.ranges(history, reference)).clone()
+    }
+
+    fn compared_hosts(&self, history: &History) -> Vec<Option<Arc<str>>> {
+        let (processes, spans) = self.one_span_per_clock(history);
+        let mut first_hosts = BTreeMap::new();
+        let mut by_process = vec![None; history.processes().len()];
+        for (process, group) in processes.into_iter().zip(self.offsets().groups(&spans)) {
+            let Some(host) = history.recording().hosts.get(history.processes().get(process as u32)) else { continue };
+            let first = group.map_or(host, |group| *first_hosts.entry(group).or_insert(host));
+            by_process[process] = Some(Arc::clone(first));
+        }
+        by_process
     }
 
     fn silent_instances(&self, history: &History) -> Vec<SilentInstance> {

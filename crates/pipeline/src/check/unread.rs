@@ -3,17 +3,18 @@
 
 use super::request::{CheckOptions, Source};
 use crate::{Context, Data};
-use causet_checkers::history::{History, Value};
+use causet_checkers::history::History;
+use causet_checkers::key_verdicts::{Keys, Withheld};
 use causet_checkers::vocabulary::fields::{
     APPLIED, CONDITION, HARMLESS, IF_ABSENT, INPUT, OUTPUT, STATUS, VALUE, VERSION,
 };
 use causet_checkers::vocabulary::is_among;
 use causet_checkers::vocabulary::operations::{SYNONYMS, is_observation};
 use causet_checkers::{Doubt, Prepared};
-use causet_formats::{ReadOptions, UnknownFields};
+use causet_formats::{OmittedResult, ReadOptions, UnknownFields};
 use causet_platform::external::ModelSession;
 use causet_report::outcome::{
-    Answer, CheckResult, RemarkKind, Report, Skip, Unknown, UnreadField, UnreadKind, ViolatingOperation,
+    Answer, CheckResult, RemarkKind, Report, Skip, Uncertainty, Unknown, UnreadField, UnreadKind, ViolatingOperation,
 };
 use causet_traces::extract::UnreadAttribute;
 use causet_traces::store::{ReadPosition, SpanStore};
@@ -48,23 +49,45 @@ pub(crate) struct FieldQuestion {
 impl FieldQuestion {
     /// The cause of a result that has no verdict under the usual answer.
     pub(crate) fn cause(&self) -> Unknown {
-        Unknown::new("missing-data", format!("{}; {}", self.subject, self.advice))
+        Unknown::missing_data(format!("{}; {}", self.subject, self.advice))
+    }
+
+    /// The doubt of a result that was not checked, if this question is why.
+    pub(super) fn doubt_behind(&self, unchecked: &CheckResult) -> Option<Doubt> {
+        (unchecked.cause == Some(self.cause())).then_some(Doubt::UnreadField)
     }
 
     /// Makes the results for one property unknown.
     pub(super) fn withhold(&self, results: &mut Vec<CheckResult>) {
         // Further results are those of the levels that `strongest` has found violated.
         results.truncate(1);
-        let (result, cause) = (&mut results[0], self.cause());
-        if result.is_definite() {
-            let Self { subject, usual_answer, advice, .. } = self;
+        let result = &mut results[0];
+
+        let Self { subject, usual_answer, advice, .. } = self;
+        let cause = if result.is_definite() {
             let verdict = if result.answer == Answer::Holds { "holds" } else { "is violated" };
-            let detail = format!("{subject}; if {usual_answer}, the property {verdict}; {advice}");
-            result.withhold(Doubt::UnreadField, detail);
-        } else if result.doubt.is_some() || result.cause.as_ref() == Some(&cause) {
-            result.withhold(Doubt::UnreadField, cause.detail);
-        }
+            Unknown::missing_data(format!("{subject}; if {usual_answer}, the property {verdict}; {advice}"))
+        } else if result.doubt.is_some() {
+            self.cause()
+        } else {
+            return;
+        };
+        result.withhold(Keys::All, Withheld::Both, Uncertainty { cause, doubt: Some(Doubt::UnreadField) });
     }
+}
+
+/// Withholds the violations of one property if each may rest on a result that was not recorded.
+pub(crate) fn withhold_if_omitted(results: &mut Vec<CheckResult>, omitted: &OmittedResult) {
+    let reads_null = |operation: &ViolatingOperation| is_observation(&operation.function) && operation.output.is_nil();
+    let examples: Vec<_> = results.iter().flat_map(|result| &result.counterexamples).collect();
+    if examples.is_empty() || !examples.iter().all(|example| example.operations.iter().any(reads_null)) {
+        return;
+    }
+
+    // Further results are those of the levels that `strongest` has found violated.
+    results.truncate(1);
+    let Skip { position, reason } = &omitted.read;
+    results[0].withhold(Keys::All, Withheld::Violations, Unknown::missing_data(format!("{position}: {reason}")));
 }
 
 /// Why these fields allow no definite verdict, if so.
@@ -159,7 +182,7 @@ impl CheckOptions {
         context: &Context,
         report: &mut Report,
     ) -> (Option<Unknown>, Option<FieldQuestion>) {
-        let cause = cause.or_else(|| Some(Unknown::new("missing-data", source.unread.clone()?)));
+        let cause = cause.or_else(|| Some(Unknown::missing_data(source.unread.clone()?)));
         let fields = source.unread_by(history, prepared, context);
         let question = obstacle(&fields, context);
         if cause.is_none() || question.is_some() {
@@ -261,41 +284,6 @@ impl Source<'_> {
         fields
     }
 
-    /// The results for one property, without the violations that may rest on a result which was not recorded.
-    pub(super) fn unless_omitted(
-        &self,
-        history: &History,
-        options: &[(String, Value)],
-        mut results: Vec<CheckResult>,
-    ) -> Vec<CheckResult> {
-        let Some(omitted) = self.omitted_result else { return results };
-        let reads_null =
-            |operation: &ViolatingOperation| is_observation(&operation.function) && operation.output.is_nil();
-        let examples: Vec<_> = results.iter().flat_map(|result| &result.counterexamples).collect();
-        if examples.is_empty() || !examples.iter().all(|example| example.operations.iter().any(reads_null)) {
-            return results;
-        }
-
-        if !omitted.is_ambiguous(history, options) {
-            return results;
-        }
-
-        // Further results are those of the levels that `strongest` has found violated.
-        results.truncate(1);
-        let result = &mut results[0];
-        result.counterexamples.clear();
-        for level in result.levels.iter_mut().filter(|level| level.answer == Answer::Violated) {
-            level.answer = Answer::Unknown;
-            level.is_limit = false;
-        }
-        if result.answer == Answer::Violated {
-            result.answer = Answer::Unknown;
-            let Skip { position, reason } = &omitted.read;
-            result.cause = Some(Unknown::new("missing-data", format!("{position}: {reason}")));
-        }
-        results
-    }
-
     /// The fields that a model of the user's has not read so far.
     pub(crate) fn unread_in(&self, session: &ModelSession) -> Vec<UnreadField> {
         let mut fields = self.fields.unwrap_or_default().to_vec();
@@ -322,10 +310,9 @@ impl Source<'_> {
     }
 
     /// Begins the cause of an unknown verdict with the position of the operation that it quotes.
-    pub(crate) fn locate_doubt(&self, result: &mut CheckResult, history: &History, prepared: &Prepared<'_>) {
-        let Some(cause) = result.cause.as_mut() else { return };
-        if let Some(position) =
-            prepared.doubted_operation(&cause.detail).and_then(|index| self.position(history, index))
+    pub(crate) fn locate_quoted(&self, result: &mut CheckResult, history: &History, quoted: Option<u32>) {
+        if let Some(cause) = &mut result.cause
+            && let Some(position) = quoted.and_then(|index| self.position(history, index))
         {
             cause.detail = format!("{position}: {}", cause.detail);
         }

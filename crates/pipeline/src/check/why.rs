@@ -44,21 +44,19 @@ pub(crate) struct Surroundings<'a> {
     pub only_traces: Option<&'a Path>,
 }
 
-/// A history and the results of its checks.
+/// A history that was checked. The report beside it has only its results.
 pub(crate) struct Checked<'a> {
     pub history: &'a History,
     /// The spans that carry it, if it is not from a file of its own.
     pub carrier: Option<&'a SpanStore>,
     /// How it was checked; each result has its model and property.
     pub how: CheckedAs<'a>,
-    /// Where its results begin in the report.
-    pub first_result: usize,
 }
 
 impl Surroundings<'_> {
     /// An explanation rests on what reads and writes mean, which a model of the user's does not say.
-    pub(crate) fn decline(&self, checked: &Checked<'_>, report: &mut Report) {
-        let violated = report.results[checked.first_result..].iter().find(|result| !result.counterexamples.is_empty());
+    pub(crate) fn decline(&self, report: &mut Report) {
+        let violated = report.results.iter().find(|result| !result.counterexamples.is_empty());
         if let Some(input) = violated.filter(|_| self.is_always).map(|result| result.input.clone()) {
             let text = "mechanisms are named only for built-in models; the counterexample is all that is known";
             report.remark(&input, RemarkKind::Warning, [text.to_owned()]);
@@ -66,7 +64,7 @@ impl Surroundings<'_> {
     }
 
     pub(crate) fn explain(&self, checked: &Checked<'_>, rules: &[Rule], context: &Context, report: &mut Report) {
-        let examples = examples_of(&report.results[checked.first_result..]);
+        let examples = examples_of(&report.results);
         let Some(input) = examples.first().map(|(result, _)| result.input.clone()) else {
             return self.explain_invariant(checked, context, report);
         };
@@ -123,7 +121,7 @@ impl Surroundings<'_> {
     /// A simulated run may violate an invariant although no client saw a wrong result. The verdict stays that of the history.
     fn explain_invariant(&self, checked: &Checked<'_>, context: &Context, report: &mut Report) {
         if let Some((path, _)) = self.file.filter(|_| self.is_always)
-            && let Some(result) = report.results.get(checked.first_result)
+            && let Some(result) = report.results.first()
             && let Some(mut why) = super::replays::add_breaches(path, checked.history, &mut [], context)
         {
             why.input.clone_from(&result.input);

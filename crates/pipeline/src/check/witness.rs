@@ -4,6 +4,7 @@ use crate::OutputFile;
 use causet_checkers::Prepared;
 use causet_checkers::budget::Budget;
 use causet_checkers::history::History;
+use causet_checkers::key_verdicts::{Keys, Withheld};
 use causet_checkers::verdict::Verdict;
 use causet_report::outcome::{Answer, InputError, Report, Unknown, ViolatingOperation};
 use std::path::PathBuf;
@@ -87,9 +88,7 @@ impl WitnessFile {
             ([result], Err(cause)) if result.answer == Answer::Holds => {
                 let scope = if result.is_per_key() { "each key" } else { "the history" };
                 let detail = format!("{scope} is linearizable, but there is no witness: {}", cause.detail);
-                result.answer = Answer::Unknown;
-                result.cause = Some(Unknown { detail, ..cause.clone() });
-                result.measures.clear();
+                result.withhold(Keys::All, Withheld::Passes, Unknown { detail, ..cause.clone() });
             }
             _ => {}
         }

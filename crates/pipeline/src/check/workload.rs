@@ -6,7 +6,7 @@ use crate::CheckOptions;
 use crate::inputs::read::Origin;
 use causet_checkers::history::{History, Value};
 use causet_checkers::isolation::LEVELS;
-use causet_checkers::{Query, QueryError, prepare, properties};
+use causet_checkers::{OpenStart, Query, QueryError, prepare, properties};
 use causet_formats::input::jepsen_run::JepsenRun;
 
 /// Maelstrom's workloads, which are also the names of its tests, with their models.
@@ -227,7 +227,8 @@ fn has_name(run: &JepsenRun, words: &str) -> bool {
 /// The initial values that the first reads suggest.
 fn first_values(history: &History, model: &str) -> Vec<Value> {
     let query = Query { model: Some(model), ..Query::default() };
-    prepare(history, &query).map(|prepared| prepared.initial_values()).unwrap_or_default()
+    let Ok(prepared) = prepare(history, &query) else { return Vec::new() };
+    OpenStart::of(&prepared).map(|open| open.needed_values(&prepared)).unwrap_or_default()
 }
 
 /// Whether the registers of a run start at 0. Tests choose between that and null, and most do not log their model.

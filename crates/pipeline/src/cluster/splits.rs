@@ -82,7 +82,7 @@ impl Shift {
     }
 
     /// The same for a text such as `line 3, byte 812`.
-    fn text(self, position: &str) -> String {
+    pub(super) fn text(self, position: &str) -> String {
         let shifted = |part: &str| {
             let (unit, number) = part.split_once(' ')?;
             let (_, by) = [("line", self.lines), ("byte", self.bytes)].into_iter().find(|(name, _)| *name == unit)?;

@@ -404,7 +404,7 @@ impl Run<'_> {
 
     /// Checks each history of the data, and returns whether there was one.
     fn histories(&mut self, data: &Data, requests: &[CheckOptions]) -> bool {
-        let (none, first) = (History::default(), self.report.results.len());
+        let none = History::default();
         let mut histories = data.histories.iter().peekable();
         let is_history = |input: &InputAccount| input.spans == 0 && input.state == InputState::Read;
         for (at, input) in data.inputs.iter().enumerate().filter(|(_, input)| is_history(input)) {
@@ -416,7 +416,7 @@ impl Run<'_> {
             requests.iter().for_each(|request| request.history(history, input, data, self.context, &mut self.report));
         }
         for request in requests {
-            request.weigh_clients_in(data, first, self.context, &mut self.report);
+            request.weigh_clients_in(data, self.context, &mut self.report);
         }
         data.inputs.iter().any(is_history)
     }

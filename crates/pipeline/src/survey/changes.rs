@@ -92,7 +92,7 @@ pub(super) fn conclude_diff(base: &Profile, head: &Profile, outages: &[Outage], 
         let advice = Doubt::PossibleIds.answer().unwrap_or_default();
         let detail =
             format!("`{}` {}, but the other side has a similar call; {advice}", change.span.operation, change.title);
-        report.cause.get_or_insert(Unknown::new("missing-data", detail));
+        report.cause.get_or_insert(Unknown::missing_data(detail));
     }
     certain.extend(harmless);
     let outages = outages.iter().map(|outage| outage.finding.clone());

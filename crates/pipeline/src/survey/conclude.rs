@@ -187,10 +187,8 @@ impl Conclusion<'_> {
     fn weigh_limits(&self, report: &mut Report) {
         if self.survey.tallies.is_cut_short() {
             // A partition may have had a limit of its own.
-            let cause = self
-                .context
-                .stopped()
-                .unwrap_or_else(|| Unknown::new("missing-data", "a limit was reached".to_owned()));
+            let cause =
+                self.context.stopped().unwrap_or_else(|| Unknown::missing_data("a limit was reached".to_owned()));
             report.cause = Some(Unknown::new(cause.kind, format!("{} before the servers were examined", cause.detail)));
         }
     }

@@ -56,7 +56,7 @@ impl Policy<'_> {
         } else if self.has_verdict() {
             // `--inconclusive pass` accepts a general slowdown, and must not accept missing data with it.
             report.cause.take_if(|cause| cause.kind == GENERAL_SLOWDOWN);
-            report.cause.get_or_insert_with(|| Unknown::new("missing-data", reason));
+            report.cause.get_or_insert_with(|| Unknown::missing_data(reason));
         }
     }
 

@@ -3,6 +3,7 @@
 use crate::check::why::explain_promises;
 use crate::{Context, Done, OutputFile};
 use causet_checkers::history::History;
+use causet_checkers::key_verdicts::{Keys, Withheld};
 use causet_checkers::order::Sort;
 use causet_checkers::{Doubt, Shrink};
 use causet_formats::sidenotes::Sidenotes;
@@ -11,7 +12,7 @@ use causet_harness::runner::{HISTORY_FILE, MANIFEST_FILE, OutFolder, RUN_FILE, R
 use causet_lab::{self as lab, Experiment, FaultChoice, Judgement, Script, files};
 use causet_report::outcome::{
     Answer, CheckResult, Circumstances, FaultSummary, InputError, LabReport, MutantRow, Report, RunFailure, ScriptRun,
-    SeedFailure, SeedSearch, Simulation, StoryLine, Unjudged, Unknown,
+    SeedFailure, SeedSearch, Simulation, StoryLine, Uncertainty, Unjudged, Unknown,
 };
 use causet_report::units::show_seconds;
 use causet_systems::node::record::note_text;
@@ -59,7 +60,7 @@ pub fn simulate(experiment: &Experiment, options: &SimulateOptions, context: &Co
         // Invariants and liveness have no model.
         let of_history =
             report.results.iter_mut().filter(|result| result.answer == Answer::Holds && !result.model.is_empty());
-        of_history.for_each(|result| result.withhold(Doubt::NothingTested, format!("{text}; try more operations")));
+        of_history.for_each(|result| withhold_untested(result, format!("{text}; try more operations")));
     }
     require_faults(&mut report, experiment, &named_faults(experiment));
     report
@@ -203,7 +204,7 @@ pub(super) fn report_search(
     let about = Circumstances { input: &range, property, ..Circumstances::default() };
     let mut result = CheckResult::unchecked(&History::default(), answer, cause, &about);
     if answer == Answer::Holds && found.untested == search.seeds {
-        result.withhold(Doubt::NothingTested, "no seed had a result that could have been wrong".to_owned());
+        withhold_untested(&mut result, "no seed had a result that could have been wrong".to_owned());
     }
     report.results.push(result);
     report.lab = Some(LabReport::Search(search));
@@ -455,4 +456,9 @@ pub(super) fn write_run_file(folder: &Path, experiment: &Experiment) -> Result<S
 
 pub(super) fn file_error(path: &Path, error: &io::Error) -> InputError {
     InputError { path: path.display().to_string(), position: None, message: error.to_string() }
+}
+
+fn withhold_untested(result: &mut CheckResult, detail: String) {
+    let why = Uncertainty { cause: Unknown::missing_data(detail), doubt: Some(Doubt::NothingTested) };
+    result.withhold(Keys::All, Withheld::Both, why);
 }

@@ -112,7 +112,7 @@ impl Context {
         witness: Option<Vec<u32>>,
         report: &Report,
     ) {
-        let results = &report.results[checked.first_result..];
+        let results = &report.results;
         // An archive is not decompressed again for each history that holds.
         let is_cheap = surroundings.file.is_some_and(|(path, _)| path.is_file());
         let is_violated = results.iter().any(|result| result.answer == Answer::Violated);

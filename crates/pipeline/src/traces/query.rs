@@ -356,7 +356,7 @@ impl Undecided {
         };
         let text = format!("{} of the spans may match, but {reason}", self.count);
         if is_about_relatives && report.filtered.as_ref().is_some_and(|filtered| filtered.matching.spans == 0) {
-            report.cause = Some(Unknown::new("missing-data", format!("can't tell whether any span matches: {text}")));
+            report.cause = Some(Unknown::missing_data(format!("can't tell whether any span matches: {text}")));
         } else {
             report.remark("--where", RemarkKind::Warning, [format!("not counted: {text}")]);
         }

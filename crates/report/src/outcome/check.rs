@@ -8,6 +8,7 @@ use super::doubt::DoubtId;
 use super::{Answer, Doubt, OperationValue, Reason, Unknown, ViolatingOperation, Violation, fingerprint};
 use causet_checkers::history::commands::{SILENCE_STEP, SILENCE_SUSPECTED, SKEW_SUSPECTED};
 use causet_checkers::history::{History, Value};
+use causet_checkers::key_verdicts::{KeyVerdicts, Whole};
 use causet_checkers::properties::linearizability::PER_KEY;
 use causet_checkers::verdict::{self, Verdict};
 use schemars::JsonSchema;
@@ -168,33 +169,18 @@ pub struct Circumstances<'a> {
 impl CheckResult {
     /// The result of a check of `history`.
     pub fn new(history: &History, verdict: &Verdict, about: &Circumstances<'_>) -> Self {
-        let examples = match verdict {
+        let mut result = Self::unchecked(history, Answer::Holds, None, about);
+        let (violations, whole) = match verdict {
             Verdict::Holds(witness) => {
-                let measures = witness.measures.iter().map(Measured::from).collect();
-                return Self { measures, ..Self::unchecked(history, Answer::Holds, None, about) };
+                result.measures = witness.measures.iter().map(Measured::from).collect();
+                (Vec::new(), Whole::Holds)
             }
-            Verdict::Unknown(cause) => {
-                let cause = Unknown::new(cause.kind.id(), cause.detail.clone());
-                return Self::unchecked(history, Answer::Unknown, Some(cause), about);
+            Verdict::Violated(examples) => {
+                (examples.iter().map(|example| counterexample(history, example, about)).collect(), Whole::Holds)
             }
-            Verdict::Violated(examples) => examples,
+            Verdict::Unknown(cause) => (Vec::new(), Whole::Unknown(cause.clone().into())),
         };
-        let counterexamples: Vec<Violation> =
-            examples.iter().map(|example| counterexample(history, example, about)).collect();
-        let all: Vec<&str> = counterexamples.iter().map(|example| example.fingerprint.as_str()).collect();
-        let mut result = Self {
-            undecided: about.undecided.len() as u64,
-            fingerprint: fingerprint(&all),
-            counterexamples,
-            ..Self::unchecked(history, Answer::Violated, None, about)
-        };
-
-        if result.suspects_skew() {
-            result.answer = Answer::Unknown;
-            result.cause = Some(Unknown::new("missing-data", SKEW_SUSPECTED));
-            let suspected = result.counterexamples.iter().filter_map(|example| example.partition.clone());
-            result.undecided_keys.extend(suspected.filter(|key| !about.undecided.contains(key)));
-        }
+        result.set_verdicts(&KeyVerdicts::new(violations, about.undecided.iter().cloned(), whole));
         result
     }
 

@@ -71,7 +71,7 @@ impl Report {
 
     fn first_loss(&self) -> Option<Unknown> {
         let gap = self.losses().next()?;
-        Some(Unknown::new("missing-data", format!("{}: {}", gap.place, gap.message)))
+        Some(Unknown::missing_data(format!("{}: {}", gap.place, gap.message)))
     }
 
     fn too_few_traces(&self) -> Option<Unknown> {
@@ -79,7 +79,7 @@ impl Report {
             self.diff.as_ref().or(self.analysis.changes.as_ref()).filter(|changes| changes.has_too_few_traces())?;
         let (base, head, least) = (base.traces, head.traces, Changes::MIN_TRACES);
         let detail = format!("too few traces to compare: {base} and {head}, but each side needs {least}");
-        Some(Unknown::new("missing-data", detail))
+        Some(Unknown::missing_data(detail))
     }
 
     /// Makes each input with an unreadable part a gap, for judges whose evidence may be a single span.

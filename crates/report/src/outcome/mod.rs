@@ -51,10 +51,10 @@ mod test_change;
 mod test_verdict;
 mod unread;
 mod value;
+mod verdicts;
 mod violation;
 mod waterfall;
 mod why;
-mod withheld;
 
 pub use analysis::{
     Analysis, Bottleneck, CausalSummary, Dependency, ExactSummary, OperationStats, ProblemCount, RequestCost,
@@ -123,6 +123,8 @@ pub use span::{Place, Position, SpanRef};
 pub use test_change::{TestChange, TestChangeKind};
 pub use unread::{UnreadField, UnreadKind};
 pub use value::OperationValue;
+#[doc(hidden)]
+pub use verdicts::Uncertainty;
 pub use violation::{OperationStatus, Reason, ViolatingOperation, Violation};
 pub use waterfall::PathStep;
 pub use waterfall::{LinkDirection, Waterfall, WaterfallLink, WaterfallRow};

@@ -10,7 +10,7 @@ use super::loopback::{LocalUse, local_host};
 use super::redis::{Effect, NOT_MODELED, REDACTED, Reach};
 use super::servers::{Servers, is_acknowledged_write};
 use super::strings::StringOperation;
-use super::{Doubt, Extraction, Origin, Reader, SpanOperation, Stream, releasing};
+use super::{DoubtedSpan, Extraction, Origin, Reader, SpanOperation, Stream, releasing};
 use crate::semconv;
 use causet_checkers::history::commands::{CommandField, EXISTS, Flush, UNKNOWN_WRITE};
 use causet_checkers::history::{Completion, Loss, OPEN, Status, Value};
@@ -34,6 +34,7 @@ struct Keyspace<'a> {
     homes: BTreeMap<Arc<str>, Vec<Home<'a>>>,
     /// Whether more spans will come, so that other homes of a key may not be known yet.
     is_partial: bool,
+    is_replicated: bool,
     /// The databases (`None`: all) whose keys are all in doubt already.
     doubted: BTreeSet<Option<&'a str>>,
     flush_deletions: usize,
@@ -83,6 +84,7 @@ pub(super) fn extract(
     let host_groups = if is_partial { None } else { std::mem::take(local_servers).groups() };
 
     let mut keyspace = Keyspace::new(reader, &names, &calls, is_partial);
+    keyspace.is_replicated = is_replicated;
     keyspace.local_uses = host_groups.is_some().then(BTreeMap::new);
     let unrecorded = if is_partial { Vec::new() } else { keyspace.unrecorded(&calls) };
     let (first, scope) = (out.drafts.len(), out.scope);
@@ -154,6 +156,7 @@ impl<'a> Keyspace<'a> {
             servers,
             homes,
             is_partial,
+            is_replicated: false,
             doubted,
             flush_deletions: 0,
             listed_keys: 0,
@@ -211,9 +214,11 @@ impl<'a> Keyspace<'a> {
             Effect::Opaque { reach, why } => self.opaque(call, step, reach, reason(why), out),
             Effect::Unjudged { key, why } => {
                 let known = key.iter().flat_map(|key| self.objects(key, Some(self.names.database(call))));
-                out.doubts.push(Doubt::unverified(call.span, known.collect(), reason(why)));
+                out.doubts.push(DoubtedSpan::unverified(call.span, known.collect(), reason(why)));
             }
-            Effect::UnnamedCollection => out.doubts.push(Doubt::unverified(call.span, Vec::new(), reason(REDACTED))),
+            Effect::UnnamedCollection => {
+                out.doubts.push(DoubtedSpan::unverified(call.span, Vec::new(), reason(REDACTED)))
+            }
             Effect::Ignored | Effect::Select(_) | Effect::Watch | Effect::Multi | Effect::EndOfTransaction => {}
         }
     }
@@ -227,7 +232,7 @@ impl<'a> Keyspace<'a> {
             && call.status == Status::Ok
             && let Err(reason) = super::dropped(span, "causet.op.output")
         {
-            out.doubts.push(Doubt::unverified(call.span, vec![key.clone()], reason));
+            out.doubts.push(DoubtedSpan::unverified(call.span, vec![key.clone()], reason));
         }
         if self.is_partial {
             let (server, is_writable) = (call.server.to_string(), is_acknowledged_write(call));
@@ -263,9 +268,8 @@ impl<'a> Keyspace<'a> {
 
         self.note_local_use(call, &key);
         let process = self.reader.process(span);
-        let host = self.reader.store.text(span.process_identity().machine);
-        if !host.is_empty() && !out.hosts.contains_key(&process) {
-            out.hosts.insert(process.clone(), host.into());
+        if call.database.is_none() && !self.is_replicated && !out.services.contains_key(&process) {
+            out.services.insert(process.clone(), span.service_text().into());
         }
 
         let disputed_output = output.clone().filter(|_| call.is_disputed && function == "get");
@@ -325,7 +329,7 @@ impl<'a> Keyspace<'a> {
                     removed.push(self.name(key, *home));
                 } else if group.is_none() {
                     let reason = format!("the server of `{}` is not known", step.command);
-                    out.doubts.push(Doubt::unknown_state(call.span, vec![self.name(key, *home)], reason));
+                    out.doubts.push(DoubtedSpan::unknown_state(call.span, vec![self.name(key, *home)], reason));
                 }
             }
         }
@@ -351,22 +355,22 @@ impl<'a> Keyspace<'a> {
             for key in BTreeSet::from_iter(&keys) {
                 self.record(call, step, key.clone(), StringOperation::blind(UNKNOWN_WRITE), out);
             }
-            return out.doubts.push(Doubt::unverified(call.span, keys, reason));
+            return out.doubts.push(DoubtedSpan::unverified(call.span, keys, reason));
         }
 
         let Range { start: from, end: until } = self.period(call);
         let is_bounded = self.reader.has_model && out.is_cache;
         let period = is_bounded.then(|| Loss::new(from, until, reason.as_str()));
-        out.doubts.push(Doubt {
+        out.doubts.push(DoubtedSpan {
             reaches_any_key: reach.any_key && !is_listed,
             database: database.map(str::to_owned),
             period,
-            ..Doubt::unknown_state(call.span, keys, reason)
+            ..DoubtedSpan::unknown_state(call.span, keys, reason)
         });
     }
 
     /// Doubts the keys whose reads all lack a response, and those that are used with and without the index of a database.
-    fn unrecorded(&self, calls: &[ClientCall]) -> Vec<Doubt> {
+    fn unrecorded(&self, calls: &[ClientCall]) -> Vec<DoubtedSpan> {
         let steps = calls.iter().flat_map(|call| call.steps.iter().map(move |step| (call, step)));
         let operations = steps.filter_map(|(call, step)| Some((call, step, step.effect.operation_key()?)));
         let reads = operations
@@ -397,11 +401,11 @@ impl<'a> Keyspace<'a> {
         let mut doubts = Vec::new();
         for (object, span) in first_unanswered {
             let reason = "no read of the key records its response in `causet.op.output`";
-            doubts.push(Doubt::unverified(span, vec![object], reason.to_owned()));
+            doubts.push(DoubtedSpan::unverified(span, vec![object], reason.to_owned()));
         }
         for (key, span) in first_unindexed {
             let reason = "it has no `db.namespace`, and other spans use the key in a database other than 0";
-            doubts.push(Doubt::unknown_state(span, self.objects(key, None), reason.to_owned()));
+            doubts.push(DoubtedSpan::unknown_state(span, self.objects(key, None), reason.to_owned()));
         }
         doubts
     }

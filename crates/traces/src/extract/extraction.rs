@@ -12,7 +12,7 @@ use causet_checkers::history::{
     Complete, Completion, Crossing, Declaration, History, HistoryBuilder, Loss, OPEN, Period, Placement, Recording,
     Value,
 };
-use causet_checkers::models::Options;
+use causet_checkers::models::{self, Options};
 use causet_checkers::order::Sort;
 use std::borrow::{Borrow, Cow};
 use std::collections::{BTreeMap, BTreeSet};
@@ -28,10 +28,17 @@ pub(super) struct Draft {
     pub operation: SpanOperation,
 }
 
+impl Draft {
+    /// Whether it may have put an element into a collection.
+    fn is_insertion(&self) -> bool {
+        self.operation.completion != Completion::Fail && models::inserts_element(&self.operation.function)
+    }
+}
+
 /// A span because of which some keys can't be said to hold.
 #[derive(Clone, Debug, PartialEq, Eq)]
 #[doc(hidden)]
-pub struct Doubt {
+pub struct DoubtedSpan {
     pub span: usize,
     /// The keys, as far as they are known.
     pub keys: Vec<Value>,
@@ -46,7 +53,7 @@ pub struct Doubt {
     pub period: Option<Loss>,
 }
 
-impl Doubt {
+impl DoubtedSpan {
     /// A violation of these keys would still be real.
     #[doc(hidden)]
     pub fn unverified(span: usize, keys: Vec<Value>, reason: String) -> Self {
@@ -92,7 +99,7 @@ impl Stream {
 #[doc(hidden)]
 pub struct Scope {
     pub period: Period,
-    /// Whether the caller has the model of Redis strings, and allows for [`Doubt::period`]. Otherwise, a key loses all its
+    /// Whether the caller has the model of Redis strings, and allows for [`DoubtedSpan::period`]. Otherwise, a key loses all its
     /// operations to a write that is no `put` or `delete`.
     pub has_redis_model: bool,
 }
@@ -131,13 +138,17 @@ pub struct Extraction {
     /// Whether a sampler has dropped traces like those that carry the operations.
     pub is_sampled: bool,
     /// In order of their spans.
-    pub doubts: Vec<Doubt>,
+    pub doubts: Vec<DoubtedSpan>,
     /// By span: what was assumed to make its operation.
     pub assumptions: BTreeMap<usize, Vec<Cow<'static, str>>>,
     /// Only of a stream, whose keys have their plain names: where each key was used.
     pub origins: Vec<(Value, Origin)>,
     /// See [`Recording::hosts`].
     pub(super) hosts: BTreeMap<String, Arc<str>>,
+    /// See [`Recording::services`].
+    pub(super) services: BTreeMap<String, Arc<str>>,
+    /// By key: the elements that were inserted before the period.
+    pub(super) inserted_earlier: BTreeMap<Value, BTreeSet<Value>>,
     /// By key: when it may have passed to the local server of another host.
     pub(super) handovers: BTreeMap<Value, Vec<Loss>>,
     /// Only of a stream, whose other keys are not known here.
@@ -170,6 +181,11 @@ impl Extraction {
         {
             self.inferred.insert(operation.process.clone());
         }
+        let host = span.store().text(span.process_identity().machine);
+        if !host.is_empty() && !self.hosts.contains_key(&operation.process) {
+            self.hosts.insert(operation.process.clone(), host.into());
+        }
+
         match reader.interval(span) {
             Ok((call, ret)) if ret.is_some_and(|ret| ret < call) => {
                 let SpanOperation { function, process, .. } = operation;
@@ -188,7 +204,12 @@ impl Extraction {
         let is_early = self.scope.period.since.is_some_and(|since| draft.call < since);
         let ret = draft.ret.filter(|_| !(is_pending || is_early && self.may_land_late(&draft)));
         match self.scope.period.place(draft.call, ret.unwrap_or(OPEN)) {
-            Placement::Outside => return,
+            Placement::Outside => {
+                if is_early && draft.is_insertion() {
+                    self.inserted_earlier.entry(draft.operation.key).or_default().insert(draft.operation.input);
+                }
+                return;
+            }
             Placement::Straddling if draft.operation.completion != Completion::Fail => {
                 let completion = std::mem::replace(&mut draft.operation.completion, Completion::Info);
                 if let (true, Some(ret), Completion::Ok(output)) = (is_early, ret, completion) {
@@ -250,6 +271,7 @@ impl Extraction {
         let mut recording = Recording {
             cache_keys: commands.map(|draft| draft.operation.key.clone()).collect(),
             hosts: self.hosts.clone(),
+            services: self.services.clone(),
             losses_by_key: self.handovers.clone(),
             is_excerpt: self.scope.period.since.is_some(),
             since: self.scope.period.since,
@@ -259,6 +281,13 @@ impl Extraction {
             has_numerals: self.has_numerals,
             ..Recording::default()
         };
+        for draft in self.drafts.iter().take_while(|_| !self.inserted_earlier.is_empty()) {
+            let SpanOperation { key, input, .. } = &draft.operation;
+            if draft.is_insertion() && self.inserted_earlier.get(key).is_some_and(|earlier| earlier.contains(input)) {
+                recording.reinserted.entry(key.clone()).or_default().insert(input.clone());
+            }
+        }
+
         for doubt in &self.doubts {
             let Some(period) = &doubt.period else { continue };
             if doubt.reaches_any_key {

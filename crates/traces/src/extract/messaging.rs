@@ -4,7 +4,7 @@
 //! Every consumer group gets every message, so each has its own queue, and a send is an `enqueue` on all of them. A span
 //! names its message, or links to the messages of its batch.
 
-use super::{Doubt, Extraction, Origin, Reader, SpanOperation, rules};
+use super::{DoubtedSpan, Extraction, Origin, Reader, SpanOperation, rules};
 use crate::semconv;
 use crate::store::{Rows, SpanKind, StoredSpan};
 use causet_checkers::history::{Completion, Status, Value};
@@ -82,7 +82,7 @@ pub(super) fn extract(
     if let Some(span) = unaddressed {
         let keys = out.drafts[first..].iter().map(|draft| draft.operation.key.clone()).collect();
         let reason = "it has no `messaging.destination.name`".to_owned();
-        out.doubts.push(Doubt { reaches_any_key: true, ..Doubt::unknown_state(span, keys, reason) });
+        out.doubts.push(DoubtedSpan { reaches_any_key: true, ..DoubtedSpan::unknown_state(span, keys, reason) });
     }
 }
 
@@ -191,11 +191,11 @@ impl Destination<'_> {
                 // A message that nobody received can't have overtaken another one.
                 out.doubts.push(match unplaced.iter().find(|one| one.action == Action::Receive || one.id.is_none()) {
                     None if !self.is_partial => {
-                        Doubt::unverified(unplaced[0].span, vec![self.key(None, label)], reason)
+                        DoubtedSpan::unverified(unplaced[0].span, vec![self.key(None, label)], reason)
                     }
                     found => {
                         let span = found.unwrap_or(&unplaced[0]).span;
-                        Doubt { reaches_any_key: true, ..Doubt::unknown_state(span, keys, reason) }
+                        DoubtedSpan { reaches_any_key: true, ..DoubtedSpan::unknown_state(span, keys, reason) }
                     }
                 });
             }
@@ -207,7 +207,7 @@ impl Destination<'_> {
         if let (Some(process), None) = (self.of(Action::Process).next(), self.of(Action::Receive).next()) {
             let reason = "no `receive` span shows when its message left the queue".to_owned();
             let key = self.key(process.partition.as_deref(), None);
-            out.doubts.extend((!self.is_partial).then(|| Doubt::unverified(process.span, vec![key], reason)));
+            out.doubts.extend((!self.is_partial).then(|| DoubtedSpan::unverified(process.span, vec![key], reason)));
         }
     }
 
@@ -239,8 +239,8 @@ impl Destination<'_> {
         let first_draft = out.drafts.len();
         for (at, transfer) in transfers.iter().enumerate() {
             let span = self.reader.store.span(transfer.span);
-            let unverified = |why: &str| Doubt::unverified(transfer.span, vec![key.clone()], why.to_owned());
-            let unknown = |why: &str| Doubt::unknown_state(transfer.span, vec![key.clone()], why.to_owned());
+            let unverified = |why: &str| DoubtedSpan::unverified(transfer.span, vec![key.clone()], why.to_owned());
+            let unknown = |why: &str| DoubtedSpan::unknown_state(transfer.span, vec![key.clone()], why.to_owned());
             let is_receive = transfer.action == Action::Receive;
             let doubt = match &transfer.id {
                 None if transfer.is_batch => Some(unknown("its batch has messages without `messaging.message.id`")),

@@ -32,7 +32,7 @@ pub use attributes::UnreadAttribute;
 #[doc(hidden)]
 pub use declarations::SIMULATOR_SCOPE;
 #[doc(hidden)]
-pub use extraction::{Doubt, Extraction, Origin, Scope, Stream};
+pub use extraction::{DoubtedSpan, Extraction, Origin, Scope, Stream};
 #[doc(hidden)]
 pub use losses::{Activity, MissingParent};
 #[doc(hidden)]

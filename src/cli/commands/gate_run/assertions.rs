@@ -1,5 +1,6 @@
 //! The assertions of the Python and Go recorders in the tests of a command. The Rust recorder does not report to the gate.
 
+use causet_checkers::key_verdicts::KeyVerdicts;
 use causet_pipeline::AssertedHistories;
 use causet_report::outcome::{Answer, CheckResult, Remark, fingerprint};
 use serde::Deserialize;
@@ -70,7 +71,7 @@ pub(super) fn take(folder: &Path, has_command_failed: bool) -> io::Result<Comman
 fn failures(mut results: Vec<CheckResult>) -> impl Iterator<Item = CheckResult> {
     if results.iter().all(|result| result.answer == Answer::Holds) {
         for result in &mut results {
-            result.answer = Answer::Empty;
+            result.revise(KeyVerdicts::disregard_pass);
         }
     }
 

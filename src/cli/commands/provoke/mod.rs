@@ -340,7 +340,7 @@ fn note_interruption(report: &mut Report, error: &ProvokeError) {
     match error {
         // The context knows which limit it was.
         ProvokeError::Stopped => {}
-        ProvokeError::Unreachable(_) => report.cause = Some(Unknown::new("missing-data", error.to_string())),
+        ProvokeError::Unreachable(_) => report.cause = Some(Unknown::missing_data(error.to_string())),
         _ => report.errors.push(own_error(error.to_string())),
     }
 }

@@ -8,15 +8,16 @@ use crate::cluster::splits::Shift;
 use crate::cluster::{Task, from_block};
 use crate::{CheckOptions, Context};
 use causet_checkers::history::{History, Value};
+use causet_checkers::key_verdicts::Evidence;
 use causet_checkers::order::Sort;
-use causet_checkers::{Query, prepare};
-use causet_report::outcome::{CheckResult, InputError, Remark, Report, UnreadField, Violation};
+use causet_checkers::{OpenStart, Query, prepare};
+use causet_report::outcome::{CheckResult, InputError, Remark, UnreadField, Violation};
 use causet_traces::causal::place;
 use causet_traces::store::ReadPosition;
 use serde::{Deserialize, Serialize};
 use std::collections::{BTreeMap, BTreeSet};
 
-/// With a guessed initial value, a violation is already known, so hard keys must not delay the result.
+/// With a guess, a violation is already known, so hard keys must not delay the result.
 const GUESS_STEPS: u64 = 1 << 22;
 
 /// How to check one history. Everything that needs the whole history to infer is stated.
@@ -32,10 +33,10 @@ pub(super) struct Plan {
     pub preamble: rows::Preamble,
     /// Whether deletes return whether they found the key.
     pub deletes_find: bool,
-    /// A model option with a guess of the initial value.
-    pub guess: Option<(String, SentValue)>,
+    /// The model options that a guess sets.
+    pub settings: Vec<(String, SentValue)>,
     /// Whether each key may have had an initial value of its own.
-    pub has_separate_starts: bool,
+    pub has_own_starts: bool,
     /// Whether the parts are different files that are ordered by their times.
     pub is_merged: bool,
     /// The names of processes that mean another client in each of the merged files.
@@ -59,15 +60,20 @@ pub(super) struct Part {
 #[derive(Default, Serialize, Deserialize)]
 pub(super) struct Checked {
     pub rows: u64,
-    /// One for each property, each with the initial values that its first violated key suggests.
-    pub results: Vec<(CheckResult, Vec<SentValue>)>,
-    /// Whether the first reads of any violated key suggest an initial value.
-    pub may_start_otherwise: bool,
+    /// One for each property.
+    pub results: Vec<PartResult>,
     /// If a result depends on the other partitions: an operation of each kind. Together they may test what no part does.
     pub examples: Vec<Row>,
     pub remarks: Vec<Remark>,
     pub unread_fields: Vec<UnreadField>,
     pub errors: Vec<InputError>,
+}
+
+#[derive(Serialize, Deserialize)]
+pub(super) struct PartResult {
+    pub result: CheckResult,
+    /// The initial values that its first violated key suggests.
+    pub proposed_starts: Vec<SentValue>,
 }
 
 pub(super) fn check(request: &CheckOptions, plans: &[Plan], task: &Task<'_>) -> Result<Vec<Checked>, String> {
@@ -123,60 +129,48 @@ impl Gathered {
             return Ok(Checked::default());
         }
         let history = plan.history(&self.rows)?;
-        let options = CheckOptions {
-            model: Some(plan.model.clone()),
-            properties: plan.properties.clone(),
-            steps: plan.guess.as_ref().map(|_| GUESS_STEPS).or(options.steps),
-            ..options.clone()
-        };
-        let mut guess: Vec<(String, Value)> =
-            plan.guess.iter().map(|(name, value)| (name.clone(), value.value())).collect();
-        guess.extend(plan.deletes_find.then(|| ("deletes".to_owned(), "found".into())));
-        // The driver tries other initial values, on all partitions.
+        let mut options =
+            CheckOptions { model: Some(plan.model.clone()), properties: plan.properties.clone(), ..options.clone() };
+        if !plan.settings.is_empty() {
+            options.steps = Some(options.steps.map_or(GUESS_STEPS, |steps| steps.min(GUESS_STEPS)));
+            options.model_options.retain(|(given, _)| plan.settings.iter().all(|(name, _)| name != given));
+        }
+        let mut implied = Vec::from_iter(plan.settings.iter().map(|(name, value)| (name.clone(), value.value())));
+        implied.extend(plan.deletes_find.then(|| ("deletes".to_owned(), "found".into())));
+
         let source = Source {
             input: &plan.input,
             known_as: &plan.known_as,
-            model_options: &guess,
-            start_is_known: !plan.has_separate_starts,
+            model_options: &implied,
+            start_is_known: !plan.has_own_starts,
+            is_partition: true,
             program,
             fields: Some(&plan.fields),
             ..Source::default()
         };
-        let mut report = Report::default();
-        options.each_property(&history, &source, context, &mut report);
+        let mut report = options.judge(&history, &source, context);
         // The position of an error of the model is that of a row here.
         report.errors.iter_mut().for_each(|error| error.position = None);
-        let violated: Vec<&Violation> = report.results.iter().flat_map(|result| &result.counterexamples).collect();
-        let may_start_otherwise =
-            program.is_none() && !violated.is_empty() && !self.initial_values(plan, &options, &violated)?.is_empty();
+
         let is_open = report.results.iter().any(CheckResult::awaits_other_parts);
         let examples = if is_open { rows::one_of_each_kind(&self.rows) } else { Vec::new() };
         let mut results = Vec::new();
         for mut result in report.results {
-            let first = result.counterexamples.first().filter(|_| plan.guess.is_none() && program.is_none());
-            let guesses = first.map(|first| self.initial_values(plan, &options, &[first])).transpose()?;
+            let proposed_starts = match result.counterexamples.first().filter(|_| program.is_none()) {
+                Some(first) => proposed_starts(&history, plan, &[&implied[..], &options.model_options].concat(), first),
+                None => Vec::new(),
+            };
             result.counterexamples.iter_mut().for_each(|example| self.relocate(example, &history));
-            results.push((result, guesses.unwrap_or_default()));
+            results.push(PartResult { result, proposed_starts });
         }
         Ok(Checked {
             rows: self.rows.len() as u64,
             results,
-            may_start_otherwise,
             examples,
             remarks: report.remarks,
             unread_fields: report.unread_fields,
             errors: report.errors,
         })
-    }
-
-    fn initial_values(&self, plan: &Plan, options: &CheckOptions, of: &[&Violation]) -> Result<Vec<SentValue>, String> {
-        let keys: BTreeSet<&Value> =
-            of.iter().map(|example| example.partition.as_deref().unwrap_or(&Value::Nil)).collect();
-        let rows: Vec<Row> = self.rows.iter().filter(|row| keys.contains(&row.key.value())).cloned().collect();
-        let history = plan.history(&rows)?;
-        let query = Query { model: Some(&plan.model), options: &options.model_options, ..Query::default() };
-        let prepared = prepare(&history, &query).map_err(|error| error.to_string())?;
-        Ok(prepared.initial_values().iter().map(SentValue::from).collect())
     }
 
     fn relocate(&self, example: &mut Violation, history: &History) {
@@ -198,6 +192,13 @@ impl Gathered {
             relocate(&mut conclusion.operation);
         }
     }
+}
+
+fn proposed_starts(history: &History, plan: &Plan, options: &[(String, Value)], example: &Violation) -> Vec<SentValue> {
+    let query = Query { model: Some(&plan.model), options, ..Query::default() };
+    let Ok(prepared) = prepare(history, &query) else { return Vec::new() };
+    let proposals = OpenStart::of(&prepared).map(|open| open.proposals(&prepared, example.key()));
+    proposals.iter().flatten().map(SentValue::from).collect()
 }
 
 impl Plan {

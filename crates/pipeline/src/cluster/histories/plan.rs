@@ -7,16 +7,17 @@
 use super::partition::{Part, Plan};
 use super::rows::{self, Row};
 use super::scatter::{Outline, PartId, Scattered};
-use crate::check::readings::ClientFiles;
+use crate::check::clients::ClientFiles;
 use crate::check::request::{Source, known_as};
 use crate::check::suggest::renamed;
 use crate::check::workload::Workload;
 use crate::cluster::splits::{Shift, Survey};
 use crate::{CheckOptions, Context, Data};
+use causet_checkers::guesses::{Ambiguity, StartOption};
 use causet_checkers::history::{History, Operation, Status, Value};
 use causet_checkers::models::{self, ModelEntry};
-use causet_checkers::{Query, prepare, properties};
-use causet_formats::UNNAMED_PROCESS;
+use causet_checkers::{OpenStart, Query, prepare, properties};
+use causet_formats::{OmittedResult, UNNAMED_PROCESS};
 use causet_report::outcome::{InputAccount, InputState, RemarkKind, Report};
 use causet_report::units::show_count;
 use std::collections::{BTreeMap, BTreeSet};
@@ -37,12 +38,28 @@ const LOCAL_PROPERTIES: [&str; 8] = [
 const MIN_HOT_OPERATIONS: u64 = 10_000;
 
 /// A history that the partitions are to check.
+#[derive(Clone)]
 pub(super) struct Planned {
     pub plan: Plan,
     /// By partition: the number of rows.
     pub sent: Vec<u64>,
     /// Whether equal timestamps may connect keys of different partitions.
     pub has_ties: bool,
+    /// The option that sets the initial state, unless that is known.
+    pub open_start: Option<StartOption>,
+    pub ambiguities: Vec<Ambiguity>,
+    /// A read without a result, if it may mean something else than null.
+    pub omitted_result: Option<OmittedResult>,
+}
+
+impl Planned {
+    /// The same check with a guess as a model option.
+    pub(super) fn with_setting(&self, option: &str, value: &Value) -> Self {
+        let mut planned = self.clone();
+        planned.plan.settings.push((option.to_owned(), value.into()));
+        planned.open_start.take_if(|open| open.name == option);
+        planned
+    }
 }
 
 /// Refuses the options that need all keys together.
@@ -152,7 +169,16 @@ pub(super) fn plan(
             report.remark(&account.path, RemarkKind::Warning, hot);
             let is_divided = sent.iter().filter(|rows| **rows > 0).count() > 1;
             let has_ties = is_divided && pieces.iter().any(|piece| piece.outline.has_ties);
-            planned.push(Planned { plan, sent, has_ties });
+
+            // A model of the user's makes no guesses.
+            let query = Query { model: Some(&plan.model), options: &request.model_options, ..Query::default() };
+            let renamed = renamed(specimens, query.model).map(|(renamed, _)| renamed);
+            let prepared =
+                prepare(renamed.as_ref().unwrap_or(specimens), &query).ok().filter(|_| request.program.is_none());
+            let open_start = prepared.as_ref().and_then(OpenStart::of).map(|open| open.option);
+            let ambiguities = prepared.as_ref().map(Ambiguity::all_in).unwrap_or_default();
+            let omitted_result = prepared.and_then(|_| whole.omitted_result(request));
+            planned.push(Planned { plan, sent, has_ties, open_start, ambiguities, omitted_result });
         }
     }
 
@@ -185,6 +211,19 @@ struct Whole<'a> {
 impl Whole<'_> {
     fn total(&self, count: fn(&Outline) -> u64) -> u64 {
         self.pieces.iter().map(|piece| count(&piece.outline)).sum()
+    }
+
+    fn omitted_result(&self, request: &CheckOptions) -> Option<OmittedResult> {
+        let all = self.pieces.iter().filter_map(|piece| Some((piece, piece.outline.omitted_result.as_ref()?)));
+        let (piece, most_doubtful) = all.min_by_key(|(_, omitted)| omitted.is_null_or_zero)?;
+
+        let mut omitted = most_doubtful.clone();
+        omitted.read.position = piece.shift.text(&omitted.read.position);
+        if self.is_merged {
+            omitted.read.position = format!("{}, {}", piece.outline.input, omitted.read.position);
+        }
+        let writes_zero = self.pieces.iter().any(|piece| piece.outline.writes_zero);
+        omitted.is_ambiguous(writes_zero, &request.model_options).then_some(omitted)
     }
 
     fn plan(
@@ -230,17 +269,14 @@ impl Whole<'_> {
         }
         let Some(model) = model.filter(|_| lost.is_none() && unread.is_none() && !specimens.is_empty()) else {
             // The answer needs no search, so it is that for the specimens.
-            let first = report.results.len();
-            options.each_property(
-                specimens,
-                &Source { input, known_as: &known_as, lost, unread, fields: Some(&self.fields), ..Source::default() },
-                context,
-                report,
-            );
-            for result in &mut report.results[first..] {
+            let source =
+                Source { input, known_as: &known_as, lost, unread, fields: Some(&self.fields), ..Source::default() };
+            let mut judged = options.judge(specimens, &source, context);
+            for result in &mut judged.results {
                 result.operations = self.total(|outline| outline.operations);
                 result.pending = self.total(|outline| outline.pending);
             }
+            report.append(judged);
             return Ok(None);
         };
         options.model = Some(model.id.to_owned());
@@ -260,8 +296,8 @@ impl Whole<'_> {
             fields: self.fields.clone(),
             preamble: rows::Preamble::of(specimens),
             deletes_find: false,
-            guess: None,
-            has_separate_starts: false,
+            settings: Vec::new(),
+            has_own_starts: false,
             is_merged: self.is_merged,
             shared_processes: self.shared_processes(),
             parts: self.parts(),
@@ -318,7 +354,7 @@ fn states(options: &CheckOptions, option: &str) -> bool {
     options
         .model_options
         .iter()
-        .any(|(name, value)| name == option && !matches!(value.as_str(), Some("auto" | "unchecked")))
+        .any(|(name, value)| name == option && !matches!(value.as_str(), Some("auto" | "unchecked" | "refused")))
 }
 
 /// The kind of versions is inferred from all keys.

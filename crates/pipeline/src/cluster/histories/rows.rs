@@ -155,6 +155,7 @@ pub(super) struct Preamble {
     initial: Option<SentValue>,
     is_absent_value_unstated: bool,
     is_time_unit_unstated: bool,
+    are_pairs_unstated: bool,
 }
 
 impl Preamble {
@@ -163,6 +164,7 @@ impl Preamble {
             initial: history.initial().map(SentValue::from),
             is_absent_value_unstated: history.unstated().absent_value,
             is_time_unit_unstated: history.unstated().time_unit,
+            are_pairs_unstated: history.unstated().pairs,
         }
     }
 }
@@ -173,6 +175,7 @@ pub(super) fn history(rows: &[Row], preamble: &Preamble) -> Result<History, Stri
     preamble.initial.iter().for_each(|initial| builder.set_initial(initial.value()));
     builder.unstated_mut().absent_value = preamble.is_absent_value_unstated;
     builder.unstated_mut().time_unit = preamble.is_time_unit_unstated;
+    builder.unstated_mut().pairs = preamble.are_pairs_unstated;
     let added = if rows.iter().all(|row| row.times == Times::Same) {
         rows.iter().zip(0..).try_for_each(|(row, number)| {
             let (key, input, completion) = (row.key.value(), row.input.value(), row.completion());

@@ -2,10 +2,11 @@
 
 use super::rows::{Preamble, Row, SentValue, Times, partition};
 use crate::Data;
-use crate::check::readings::runs_backwards;
+use crate::check::readings::times::runs_backwards;
 use crate::cluster::splits::Split;
 use crate::cluster::to_block;
 use causet_checkers::history::{History, Operation, Status, Value};
+use causet_formats::OmittedResult;
 use causet_traces::store::ReadPosition;
 use foldhash::{HashMap, HashSet};
 use serde::{Deserialize, Serialize};
@@ -45,6 +46,9 @@ pub(super) struct Outline {
     pub is_of_run: bool,
     pub declares_promises: bool,
     pub runs_backwards: bool,
+    pub omitted_result: Option<OmittedResult>,
+    /// See [`OmittedResult::writes_zero`].
+    pub writes_zero: bool,
     /// Whether equal timestamps may connect its keys.
     pub has_ties: bool,
     pub preamble: Preamble,
@@ -89,7 +93,8 @@ pub(super) fn scatter(
             outline.processes = history.processes().iter().map(str::to_owned).collect();
         }
         let is_of_run = data.origins.contains_key(&account.path);
-        outlines.push(Outline { input: account.path.clone(), is_of_run, ..outline });
+        let omitted_result = data.omitted_results.get(&account.path).cloned();
+        outlines.push(Outline { input: account.path.clone(), is_of_run, omitted_result, ..outline });
     }
     Scattered { has_spans: !data.spans.is_empty(), outlines }
 }
@@ -100,6 +105,8 @@ fn divide(history: &History, split: &Split, partitions: usize) -> (Vec<Vec<Row>>
         is_of_run: false,
         declares_promises: history.declares_promises(),
         runs_backwards: !split.is_range() && runs_backwards(history),
+        omitted_result: None,
+        writes_zero: OmittedResult::writes_zero(history),
         has_ties: history.has_ties_between_keys(),
         preamble: Preamble::of(history),
         operations: 0,

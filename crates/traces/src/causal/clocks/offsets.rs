@@ -7,6 +7,7 @@
 use crate::calls::{Call, Family};
 use crate::causal::before::SpanTimes;
 use crate::store::{ClockId, SpanStore, StoredSpan, Sym};
+use petgraph::unionfind::UnionFind;
 use std::collections::BTreeMap;
 
 /// How much more may have to be added to one process's times than to another's, at most, in nanoseconds.
@@ -74,6 +75,35 @@ impl ClockOffsets {
     /// # Errors
     /// If no constant differences fit all calls: a clock was changed while the traces were recorded.
     pub fn from(&self, span: StoredSpan<'_>, others: &[StoredSpan<'_>]) -> Result<Vec<Option<i64>>, String> {
+        self.along(self.bounds.iter().map(|(&(from, to), &bound)| (from, to, bound)), span, others)
+    }
+
+    /// Like [`Self::from`] in the other direction: the bound for each of the `others`, minus that of the span.
+    ///
+    /// # Errors
+    /// As for [`Self::from`].
+    #[doc(hidden)]
+    pub fn to(&self, span: StoredSpan<'_>, others: &[StoredSpan<'_>]) -> Result<Vec<Option<i64>>, String> {
+        self.along(self.bounds.iter().map(|(&(from, to), &bound)| (to, from, bound)), span, others)
+    }
+
+    /// For each span, a number that it shares with all whose clocks a chain of calls connects with its own; `None` without calls.
+    #[doc(hidden)]
+    pub fn groups(&self, spans: &[StoredSpan<'_>]) -> Vec<Option<usize>> {
+        let mut groups = UnionFind::new(self.processes.len());
+        for &(from, to) in self.bounds.keys() {
+            groups.union(from, to);
+        }
+        spans.iter().map(|span| Some(groups.find_mut(*self.processes.get(&self.clock(*span))?))).collect()
+    }
+
+    /// The shortest paths from the clock of a span (R. Bellman 1958).
+    fn along(
+        &self,
+        edges: impl Iterator<Item = (usize, usize, i64)> + Clone,
+        span: StoredSpan<'_>,
+        others: &[StoredSpan<'_>],
+    ) -> Result<Vec<Option<i64>>, String> {
         let same = |other: &StoredSpan<'_>| (self.clock(*other) == self.clock(span)).then_some(0);
         let Some(&start) = self.processes.get(&self.clock(span)) else {
             return Ok(others.iter().map(same).collect());
@@ -83,7 +113,7 @@ impl ClockOffsets {
         // More rounds mean a cycle that makes its own bound smaller.
         for _ in 0..=self.processes.len() {
             let mut is_done = true;
-            for (&(from, to), &bound) in &self.bounds {
+            for (from, to, bound) in edges.clone() {
                 let Some(through) = most[from].map(|known| known.saturating_add(bound)) else { continue };
                 if most[to].is_none_or(|known| through < known) {
                     (most[to], is_done) = (Some(through), false);

@@ -7,7 +7,7 @@
 //! | values that can be traced to their writes | all of it, if there is one old value; else all but the old results |
 //! | any other, such as a counter | its changes, from an unknown state |
 
-use super::{Answer, Case, Excuse, by_verdict};
+use super::{Answer, Case, GapKind, by_verdict};
 use crate::history::{OPEN, Status, Value};
 use crate::isolation;
 use crate::models::{Access, AnyModel};
@@ -26,7 +26,7 @@ pub(super) struct EarlierOperations {
     without_old_results: OnceCell<Option<Verdict>>,
 }
 
-impl Excuse for EarlierOperations {
+impl GapKind for EarlierOperations {
     fn id(&self) -> &'static str {
         "earlier-operations"
     }

@@ -3,7 +3,7 @@
 //! No span shows that. A key that only retries explain is therefore neither violated nor plainly valid.
 
 use super::outdated::is_outdated_read;
-use super::{Answer, Case, Excuse};
+use super::{Answer, Case, GapKind};
 use crate::budget::{Budget, Shrink};
 use crate::history::commands::{EXISTS, UNKNOWN_WRITE, is_command, is_cumulative};
 use crate::history::{History, Period, Placement, Value};
@@ -26,7 +26,7 @@ pub(super) struct RetriedWrites {
     groups: OnceCell<Vec<RedisKeys>>,
 }
 
-impl Excuse for RetriedWrites {
+impl GapKind for RetriedWrites {
     fn id(&self) -> &'static str {
         ID
     }
@@ -67,7 +67,7 @@ impl Excuse for RetriedWrites {
                     && found.failed_at != example.failed_at;
                 Answer::Remains(match is_another {
                     false => example.clone(),
-                    true if example.engine == ATOMIC => check.with_all_parts(&keys, &found),
+                    true if example.engine == ATOMIC => check.commands().with_all_parts(&keys, &found),
                     true => found,
                 })
             }
@@ -83,16 +83,16 @@ impl RetriedWrites {
         if !check.checks_commands() || is_derived {
             return None;
         }
-        let premises = check.premises();
+        let premises = check.commands().premises();
         if premises.max_retries == 0 {
             return None;
         }
 
         let key = &example.partition;
         if example.engine == ATOMIC {
-            let groups = self.groups.get_or_init(|| check.groups_of_batches(case.outcome));
+            let groups = self.groups.get_or_init(|| check.commands().groups_of_batches(case.outcome));
             let group = groups.iter().find(|group| group.keys.binary_search_by(|(own, _)| own.cmp(key)).is_ok());
-            return group.cloned().or_else(|| check.batches_within(key));
+            return group.cloned().or_else(|| check.commands().batches_within(key));
         }
 
         let history = check.history;
@@ -168,7 +168,7 @@ struct Excerpt<'c> {
 impl<'c> Excerpt<'c> {
     fn new(case: &Case<'c, '_>, keys: RedisKeys, period: Period, may_retry: fn(&str) -> bool) -> Self {
         let history = case.check.history;
-        let (key, mut indices) = case.check.object_of(&keys);
+        let (key, mut indices) = case.check.commands().object_of(&keys);
         indices.retain(|&index| {
             let (call, ret) = ordered_times(history, index);
             match period.place(call, ret) {

@@ -1,22 +1,55 @@
-//! A small difference between the clocks of hosts.
+//! A small difference between the clocks of hosts that no call compares.
 //!
-//! A command takes less time than clocks usually differ by, so timestamps alone would accuse a correct server. Reports call a
+//! An operation takes less time than clocks usually differ by, so timestamps alone would accuse a correct server. Reports call a
 //! violation that skew explains unknown, but keep its counterexample, so that baselines and suppressions still know it.
 
 use super::outdated::is_outdated_read;
-use super::{Admitted, Answer, Case, Excuse, Gap, is_memoryless, recorded_times, weigh};
+use super::{Allowed, Answer, Case, Gap, GapKind, is_memoryless, recorded_times};
 use crate::budget::{Budget, Shrink};
 use crate::history::commands::{PLAUSIBLE_SKEW_NANOS, SKEW_STEP, SKEW_SUSPECTED};
 use crate::history::{Completion, History, HistoryBuilder, OPEN, Period, Placement, Recording, Value};
 use crate::properties::TimeUse;
-use crate::query::Query;
 use crate::query::rounds::AFTER_VIOLATION;
+use crate::query::{Query, Surroundings};
 use crate::verdict::{CauseKind, Verdict};
+use std::cell::OnceCell;
 use std::collections::BTreeSet;
+use std::sync::Arc;
 
-pub(super) struct SkewedClocks;
+pub(super) struct SkewedClocks<'s> {
+    surroundings: Option<&'s dyn Surroundings>,
+    clocks: OnceCell<HostClocks>,
+}
 
-impl Excuse for SkewedClocks {
+/// By process: the host whose clock stands for its own, if that is known.
+pub(super) struct HostClocks(Vec<Option<Arc<str>>>);
+
+impl HostClocks {
+    pub(super) fn are_several(&self) -> bool {
+        let mut named = self.0.iter().flatten();
+        named.next().is_some_and(|first| named.any(|host| host != first))
+    }
+
+    fn of(&self, history: &History, index: u32) -> &str {
+        self.0[history.operation(index).process as usize].as_deref().unwrap_or_default()
+    }
+}
+
+/// Hosts that calls compare count as one, since [`super::offsets`] has allowed for them. A cache records no such calls.
+pub(super) fn clocks(history: &History, surroundings: Option<&dyn Surroundings>) -> HostClocks {
+    HostClocks(match surroundings.filter(|_| !history.has_commands()) {
+        Some(surroundings) => surroundings.compared_hosts(history),
+        None => history.processes().iter().map(|process| history.recording().hosts.get(process).cloned()).collect(),
+    })
+}
+
+impl<'s> SkewedClocks<'s> {
+    pub(super) fn new(surroundings: Option<&'s dyn Surroundings>) -> Self {
+        Self { surroundings, clocks: OnceCell::new() }
+    }
+}
+
+impl GapKind for SkewedClocks<'_> {
     fn id(&self) -> &'static str {
         SKEW_STEP
     }
@@ -32,23 +65,32 @@ impl Excuse for SkewedClocks {
     fn ask(&self, case: &Case<'_, '_>) -> Answer {
         let Case { check, example, .. } = *case;
         let history = check.history;
-        if case.property.time == TimeUse::None || check.custom.is_some() || !history.has_several_hosts() {
+        if case.property.time == TimeUse::None || !history.has_several_hosts() {
             return Answer::DoesNotApply;
         }
-        let keys: BTreeSet<&Value> = example.operations.iter().map(|&index| &history.operation(index).key).collect();
-        if !keys.iter().all(|key| history.is_cache_key(key)) {
+        let clocks = self.clocks.get_or_init(|| clocks(history, self.surroundings));
+        if !clocks.are_several() {
             return Answer::DoesNotApply;
         }
 
         let is_memoryless = is_memoryless(check, case.property);
-        if is_memoryless && is_outdated_read(case, PLAUSIBLE_SKEW_NANOS) {
+        let is_command = history.is_cache_key(&example.partition);
+        if is_memoryless && is_command && is_outdated_read(case, PLAUSIBLE_SKEW_NANOS) {
             return Answer::Remains(example.clone());
         }
 
         // A period will do only if it shows the violation: otherwise it would hold whatever the clocks are.
-        let own = (is_memoryless && keys.len() == 1).then(|| by_host(case, &keys, period(case)));
+        let of_operations = example.operations.iter().map(|&index| &history.operation(index).key);
+        let mut keys: BTreeSet<&Value> = of_operations.chain([&example.partition]).collect();
+        keys.retain(|key| !check.operations_on(key).is_empty());
+        let own = (is_memoryless && keys.len() == 1).then(|| by_host(case, clocks, &keys, period(case)));
         let own = own.filter(|own| matches!(verdict(case, own), Some(Verdict::Violated(_))));
-        let by_host = own.unwrap_or_else(|| by_host(case, &keys, case.part));
+        let by_host = match own {
+            Some(own) => own,
+            // A custom model may know operations by their indices.
+            None if check.custom.is_some() => history.clone(),
+            None => by_host(case, clocks, &keys, case.part),
+        };
         if by_host.processes().len() < 2 {
             return Answer::DoesNotApply;
         }
@@ -80,10 +122,10 @@ fn period(case: &Case<'_, '_>) -> Period {
     Period { since: since.min(first_call).max(case.part.since), until: last_return.map(|ret| ret + 1) }
 }
 
-/// The commands on some keys, with a process for each host: the processes of a host share its clock, and so keep their order.
+/// The operations on some keys, with a process for each host: the processes of a host share its clock, and so keep their order.
 ///
-/// Commands that only the skew may bring into the period count as pending.
-fn by_host(case: &Case<'_, '_>, keys: &BTreeSet<&Value>, period: Period) -> History {
+/// Operations that only the skew may bring into the period count as pending.
+fn by_host(case: &Case<'_, '_>, clocks: &HostClocks, keys: &BTreeSet<&Value>, period: Period) -> History {
     let history = case.check.history;
     let whole = history.recording();
     let reach = Period {
@@ -99,7 +141,7 @@ fn by_host(case: &Case<'_, '_>, keys: &BTreeSet<&Value>, period: Period) -> Hist
         }
         builder.set_fields(history.fields(index as usize).clone());
         history.copy_to(&mut builder, index, |copy| {
-            copy.process = whole.hosts.get(copy.process).map_or("", |host| host);
+            copy.process = clocks.of(history, index);
             if period.place(call, ret) != Placement::Inside {
                 copy.completion = Completion::Info;
             }
@@ -115,15 +157,12 @@ fn by_host(case: &Case<'_, '_>, keys: &BTreeSet<&Value>, period: Period) -> Hist
     builder.finish().with_inferred_processes(|_| true).recorded(recording)
 }
 
-/// The verdict on a copy of some commands, after the other excuses.
+/// The verdict on a copy of some operations, after the other gaps.
 fn verdict(case: &Case<'_, '_>, history: &History) -> Option<Verdict> {
     let given = case.check.query;
     let budget = Budget { steps: given.budget.steps.or(Some(AFTER_VIOLATION)), ..given.budget.clone() };
     let query = Query { model: Some(case.check.entry.id), shrink: Shrink::Auto, budget, ..given.clone() };
 
     let check = case.check.again(history, &query).ok()?;
-    Some(
-        weigh(&check, case.property, check.settle(case.property), Admitted::AllButSkew(None), |outcome| outcome)
-            .verdict,
-    )
+    Some(check.verdict_allowing(case.property, Allowed::AllButSkew(None)))
 }

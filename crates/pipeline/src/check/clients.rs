@@ -1,14 +1,14 @@
-//! Inputs that can be read in two ways: files of different clients, which may be one run, and events whose times run backwards.
+//! Files of different clients, which may be one run.
 //!
-//! Unless the user has said which is right, both are checked. Their common verdict stands, and any other is unknown.
+//! Unless the user has said which is right, they are also checked as one. The common verdict stands, and any other is unknown.
 
 use super::faults::is_simulated;
 use super::merge::period;
 use super::request::CheckOptions;
 use crate::{Context, Data};
-use causet_checkers::history::History;
-use causet_checkers::{Doubt, Shrink};
-use causet_report::outcome::{Answer, CheckResult, Report};
+use causet_checkers::Doubt;
+use causet_checkers::key_verdicts::{Keys, Withheld};
+use causet_report::outcome::{Answer, CheckResult, Report, Uncertainty};
 use std::collections::{BTreeMap, BTreeSet};
 use std::path::Path;
 
@@ -59,17 +59,11 @@ impl ClientFiles {
 }
 
 impl CheckOptions {
-    /// The same for a reading of which only the verdict is wanted.
-    pub(super) fn for_verdict(&self) -> Self {
-        let (shrink, traces) = (Shrink::Off, Vec::new());
-        Self { shrink, traces, witness: None, always_explains: false, seeks_all_anomalies: false, ..self.clone() }
-    }
-
-    /// Weighs the results from `first` on against those of the histories of the data as one run.
-    pub(crate) fn weigh_clients_in(&self, data: &Data, first: usize, context: &Context, report: &mut Report) {
+    /// Weighs the results of this check against those of the histories of the data as one run.
+    pub(crate) fn weigh_clients_in(&self, data: &Data, context: &Context, report: &mut Report) {
         let mut files = ClientFiles::default();
         files.add(data);
-        self.weigh_clients(&files, |paths, _| Some(data.merged_from(paths)), first, context, report);
+        self.weigh_clients(&files, |paths, _| Some(data.merged_from(paths)), context, report);
     }
 
     /// The same for any files. `merge` gives the data of some as one history, unless they can't be read again.
@@ -77,7 +71,6 @@ impl CheckOptions {
         &self,
         files: &ClientFiles,
         merge: impl Fn(&[&str], &Context) -> Option<Data>,
-        first: usize,
         context: &Context,
         report: &mut Report,
     ) {
@@ -94,64 +87,37 @@ impl CheckOptions {
         if !paths.is_empty() {
             let merged = as_one(&paths);
             if !merged.as_ref().is_some_and(is_error) {
-                return self.weigh_run(&paths, merged.as_ref(), first, report);
+                return self.weigh_run(&paths, merged.as_ref(), report);
             }
         }
 
         // The files are not all of one system, but those of one model may be.
-        let own = report.results[first..].iter().filter(|result| result.check == self.name);
+        let own = report.results.iter().filter(|result| result.check == self.name);
         let model_of = BTreeMap::from_iter(own.map(|result| (result.input.clone(), result.model.clone())));
         for model in BTreeSet::from_iter(model_of.values()) {
             let group = files.0.iter().filter(|file| model_of.get(&file.path) == Some(model));
             let group = ClientFiles(group.cloned().collect());
             let paths = group.of_one_run();
             if !paths.is_empty() {
-                self.weigh_run(&paths, as_one(&paths).filter(|merged| !is_error(merged)).as_ref(), first, report);
+                self.weigh_run(&paths, as_one(&paths).filter(|merged| !is_error(merged)).as_ref(), report);
             }
         }
     }
 
     /// Weighs the results of some files against their report as one run, which is unknown if there is none.
-    fn weigh_run(&self, paths: &[&str], merged: Option<&Report>, first: usize, report: &mut Report) {
+    fn weigh_run(&self, paths: &[&str], merged: Option<&Report>, report: &mut Report) {
         let paths = BTreeSet::from_iter(paths.iter().copied());
         let is_part = |result: &CheckResult| result.check == self.name && paths.contains(&*result.input);
         let together = merged.map_or(Answer::Unknown, |merged| worst(&merged.results));
-        let apart = worst(report.results[first..].iter().filter(|result| is_part(result)));
+        let apart = worst(report.results.iter().filter(|result| is_part(result)));
         if together != apart {
             let (files, apart, together) = (paths.len(), apart.id(), together.id());
             let text = format!(
                 "the verdict on {files} files is `{apart}` if they are separate runs, and `{together}` if they are one"
             );
-            withhold(report, first, is_part, Doubt::UnmergedClients, |_| text.clone());
+            withhold(report, is_part, Doubt::UnmergedClients, |_| text.clone());
         }
     }
-}
-
-/// Weighs the results from `first` on, which are by the lines of a history, against those by its times. Without these, the
-/// times give no valid history.
-pub(crate) fn weigh_times(by_time: Option<&[CheckResult]>, first: usize, report: &mut Report) {
-    let properties = BTreeSet::from_iter(report.results[first..].iter().map(|result| result.property.clone()));
-    for property in properties {
-        let is_same = |result: &CheckResult| result.property == property;
-        let of = |results: &[CheckResult]| worst(results.iter().filter(|result| is_same(result)));
-        let other = by_time.map_or(Answer::Unknown, of);
-        if other != of(&report.results[first..]) && other != Answer::Empty {
-            withhold(report, first, is_same, Doubt::BackwardTimes, |own| {
-                format!("times run backwards: the verdict is `{own}` by the lines, and `{}` by the times", other.id())
-            });
-        }
-    }
-}
-
-/// Whether an event returns, by its time, before an earlier line's call began: the lines are not in the order of time.
-pub(crate) fn runs_backwards(history: &History) -> bool {
-    let mut latest = None;
-    history.operations().iter().enumerate().any(|(index, operation)| {
-        let Some((call, ret)) = history.time_ns(index) else { return false };
-        let is_backwards = latest.is_some_and(|(time, line)| ret < time && line < operation.call);
-        latest = latest.max(Some((call, operation.call)));
-        is_backwards
-    })
 }
 
 /// The verdict of some results. Those that only explain the list of all levels have no part in it.
@@ -162,18 +128,17 @@ fn worst<'a>(results: impl IntoIterator<Item = &'a CheckResult>) -> Answer {
     counting.map(|result| result.answer).max().unwrap_or(Answer::Empty)
 }
 
-/// Makes results unknown. `describe` has the id of the verdict that one had.
+/// Withholds all verdicts on some inputs. `describe` has the id of the verdict that one had.
 pub(crate) fn withhold(
     report: &mut Report,
-    first: usize,
     is_doubted: impl Fn(&CheckResult) -> bool,
     doubt: Doubt,
     describe: impl Fn(&str) -> String,
 ) {
     // What is unknown for another reason stays so under either answer.
     let is_open = |result: &CheckResult| result.is_definite() || result.awaits_other_parts();
-    for result in report.results[first..].iter_mut().filter(|result| is_doubted(result) && is_open(result)) {
+    for result in report.results.iter_mut().filter(|result| is_doubted(result) && is_open(result)) {
         report.why.retain(|why| why.input != result.input);
-        result.ask(doubt, &describe(result.answer.id()));
+        result.withhold(Keys::All, Withheld::Both, Uncertainty::asking(doubt, &describe(result.answer.id())));
     }
 }

@@ -1,7 +1,7 @@
 //! A recording has gaps, and a violation that a gap can explain is unknown.
 //!
-//! Each kind of gap is an [`Excuse`] in the list [`all`]. [`weigh`] asks each of them about each counterexample, and alone turns
-//! the answers into a verdict. A search that reaches its limit neither accuses nor excuses: the verdict is unknown, and says so.
+//! Each [`GapKind`] is in the list [`all`]. [`allow_for`] asks each of them about each counterexample, and alone turns the answers
+//! into a verdict. A search that reaches its limit neither accuses nor explains: the verdict is unknown, and says so.
 //!
 //! In `put 1, (a lost span), get → 2, put 3, get → 1`, the loss explains the first read. So [`rest`] checks the key before and
 //! after the gap, and finds the second read, which nothing explains.
@@ -12,6 +12,7 @@ mod killed;
 mod losses;
 mod offsets;
 mod outdated;
+mod reinserted;
 mod rest;
 mod retries;
 mod sampling;
@@ -20,15 +21,17 @@ mod skew;
 pub(crate) use keyless::unknown_change;
 pub use offsets::OFFSETS;
 
+use super::first_reads::overwrites;
 use super::{Prepared, SilentInstance, Surroundings};
 use crate::history::commands::PLAUSIBLE_SKEW_NANOS;
 use crate::history::{History, OPEN, Period, Placement, Status};
+use crate::key_verdicts::{KeyVerdicts, Whole};
 use crate::properties::{PropertyEntry, linearizability};
 use crate::verdict::{Because, Cause, CauseKind, Counterexample, Outcome, Verdict};
 use std::collections::BTreeMap;
 
 /// A kind of gap in a recording. A value serves one check, and may remember what it has found out about the history.
-trait Excuse {
+trait GapKind {
     fn id(&self) -> &'static str;
 
     /// Tells the user why a violation that it explains is unknown.
@@ -59,9 +62,9 @@ struct Gap {
     until: i64,
 }
 
-/// Which excuses a check admits.
+/// The gaps that a check allows for.
 #[derive(Clone, Copy)]
-pub(super) enum Admitted<'s> {
+pub(super) enum Allowed<'s> {
     All(Option<&'s dyn Surroundings>),
     /// The caller trusts the clocks, or has allowed for them.
     AllButSkew(Option<&'s dyn Surroundings>),
@@ -71,20 +74,23 @@ pub(super) enum Admitted<'s> {
     OldStates,
 }
 
-/// The excuses in the order in which they are asked.
-fn all<'s>(admitted: Admitted<'s>, history: &History) -> Vec<Box<dyn Excuse + 's>> {
-    let (surroundings, doubts_clocks) = match admitted {
-        Admitted::All(surroundings) => (surroundings, true),
-        Admitted::AllButSkew(surroundings) => (surroundings, false),
-        Admitted::OldStates => return vec![Box::new(earlier::EarlierOperations::default())],
-        Admitted::Retries => return vec![Box::new(retries::RetriedWrites::default())],
+/// The kinds of gaps in the order in which they are asked.
+fn all<'s>(allowed: Allowed<'s>, history: &History) -> Vec<Box<dyn GapKind + 's>> {
+    let (surroundings, doubts_clocks) = match allowed {
+        Allowed::All(surroundings) => (surroundings, true),
+        Allowed::AllButSkew(surroundings) => (surroundings, false),
+        Allowed::OldStates => return vec![Box::new(earlier::EarlierOperations::default())],
+        Allowed::Retries => return vec![Box::new(retries::RetriedWrites::default())],
     };
     // A loss has the times of one host.
-    let plausible = if doubts_clocks && history.has_several_hosts() { PLAUSIBLE_SKEW_NANOS } else { 0 };
+    let has_uncompared_clocks = || history.has_commands() || skew::clocks(history, surroundings).are_several();
+    let plausible =
+        if doubts_clocks && history.has_several_hosts() && has_uncompared_clocks() { PLAUSIBLE_SKEW_NANOS } else { 0 };
     let skew = history.skew().max(plausible);
 
-    let mut excuses: Vec<Box<dyn Excuse + 's>> = vec![
+    let mut kinds: Vec<Box<dyn GapKind + 's>> = vec![
         Box::new(earlier::EarlierOperations::default()),
+        Box::new(reinserted::ReinsertedElements),
         Box::new(retries::RetriedWrites::default()),
         Box::new(losses::LostOperations { is_silence: false, skew }),
         Box::new(keyless::KeylessChange::default()),
@@ -92,13 +98,13 @@ fn all<'s>(admitted: Admitted<'s>, history: &History) -> Vec<Box<dyn Excuse + 's
         Box::new(losses::LostOperations { is_silence: true, skew }),
     ];
     if let Some(surroundings) = surroundings {
-        excuses.push(Box::new(killed::KilledWriter::new(surroundings)));
+        kinds.push(Box::new(killed::KilledWriter::new(surroundings)));
     }
     if doubts_clocks {
-        excuses.extend(surroundings.map(|it| Box::new(offsets::ProvenOffsets::new(it)) as Box<dyn Excuse + 's>));
-        excuses.push(Box::new(skew::SkewedClocks));
+        kinds.extend(surroundings.map(|it| Box::new(offsets::ProvenOffsets::new(it)) as Box<dyn GapKind + 's>));
+        kinds.push(Box::new(skew::SkewedClocks::new(surroundings)));
     }
-    excuses
+    kinds
 }
 
 /// What becomes of a counterexample, by the verdict of a check that allows for a gap.
@@ -116,11 +122,11 @@ fn by_verdict(verdict: &Verdict, example: &Counterexample) -> Answer {
     Answer::Remains(if is_same { example } else { remaining }.clone())
 }
 
-/// The question that an excuse answers.
+/// The question that a kind of gap answers.
 struct Case<'c, 'h> {
     check: &'c Prepared<'h>,
     property: &'static PropertyEntry,
-    /// The outcome before any excuse.
+    /// The outcome before any gap was allowed for.
     outcome: &'c Outcome,
     example: &'c Counterexample,
     /// The part of the recording that the counterexample was found in. It relies on no result outside.
@@ -155,11 +161,18 @@ impl Case<'_, '_> {
     /// before its reads.
     fn start(&self, indices: &[u32], clock: Clock, margin: i64) -> Option<i64> {
         let times = |index: u32| clock(self.check.history, index);
-        let reads = self.results().filter(|&index| !self.check.overwrites(index));
+        let reads = self.results().filter(|&index| !overwrites(self.check, index));
         let deadline = reads.map(|index| times(index).0).min()?.saturating_sub(margin);
 
-        let earlier = indices.iter().copied().filter(|&index| times(index).1 < deadline && self.has_result(index));
-        earlier.filter(|&index| self.check.overwrites(index)).map(|index| times(index).0).max()
+        // The last ones are the most likely, which spares asking the model about the others.
+        let mut latest = None;
+        for &index in indices.iter().rev() {
+            let (call, ret) = times(index);
+            if ret < deadline && Some(call) > latest && self.has_result(index) && overwrites(self.check, index) {
+                latest = Some(call);
+            }
+        }
+        latest
     }
 
     /// The end of the counterexample's period.
@@ -176,126 +189,110 @@ impl Case<'_, '_> {
 }
 
 /// Why a counterexample proves no violation.
-struct Acquittal {
+struct Explanation {
     gap: Gap,
     cause: Cause,
-    /// The place of the excuse in the list.
+    /// The place of its kind in the list.
     rank: usize,
-    kept: Option<Box<Suspicion>>,
+    kept: Option<Box<KeptExample>>,
 }
 
 /// A counterexample that stays in the outcome although a gap explains it.
-struct Suspicion {
+struct KeptExample {
     example: Counterexample,
     mark: Because,
     /// Whether its key also has a counterexample that is not kept. The key is then unknown even if this one is accepted.
     is_beside_other: bool,
 }
 
-impl Acquittal {
+impl Explanation {
     fn is_undecided(&self) -> bool {
         self.cause.kind != CauseKind::MissingData
     }
 }
 
-/// The check of one property, with the excuses that it admits.
-struct Hearing<'c, 'h> {
+/// The gaps that the check of one property allows for.
+struct Gaps<'c, 'h> {
     check: &'c Prepared<'h>,
     property: &'static PropertyEntry,
     outcome: &'c Outcome,
-    excuses: Vec<Box<dyn Excuse + 'c>>,
+    kinds: Vec<Box<dyn GapKind + 'c>>,
 }
 
-impl Hearing<'_, '_> {
-    /// Asks each excuse about a counterexample, and returns the one that stands.
-    fn ask_all(&self, mut example: Counterexample, part: Period) -> Result<Counterexample, Acquittal> {
+impl Gaps<'_, '_> {
+    /// Asks each kind about a counterexample, and returns the one that stands.
+    fn ask_all(&self, mut example: Counterexample, part: Period) -> Result<Counterexample, Explanation> {
         let mut undecided = None;
-        for (rank, excuse) in self.excuses.iter().enumerate() {
+        for (rank, kind) in self.kinds.iter().enumerate() {
             let case =
                 Case { check: self.check, property: self.property, outcome: self.outcome, example: &example, part };
-            match excuse.ask(&case) {
-                Answer::DoesNotApply => {}
-                Answer::Remains(remaining) => example = remaining,
+            let (gap, cause) = match kind.ask(&case) {
+                Answer::DoesNotApply => continue,
+                Answer::Remains(remaining) => {
+                    example = remaining;
+                    continue;
+                }
+                Answer::Explains(gap) => (gap, Cause::missing_data(kind.sentence(&case))),
                 Answer::Undecided(limit) => {
-                    let detail = format!("{}; the search for that reached its limit", excuse.sentence(&case));
-                    let cause = Cause { kind: limit.kind, detail };
-                    undecided.get_or_insert(Acquittal { gap: case.own_gap(), cause, rank, kept: None });
+                    let detail = format!("{}; the search for that reached its limit", kind.sentence(&case));
+                    (case.own_gap(), Cause { kind: limit.kind, detail })
                 }
-                Answer::Explains(gap) => {
-                    let cause = Cause { kind: CauseKind::MissingData, detail: excuse.sentence(&case) };
-                    let from = example.failed_at.or(example.operations.last().copied()).unwrap_or_default();
-                    let mark = Because { kind: excuse.id(), from, to: None, text: cause.detail.clone() };
+            };
 
-                    // A mark says that nothing else explains the counterexample.
-                    let is_kept = excuse.keeps_counterexample();
-                    return Err(match undecided {
-                        Some(undecided) if is_kept => undecided,
-                        _ => {
-                            let kept = is_kept.then(|| Box::new(Suspicion { example, mark, is_beside_other: false }));
-                            Acquittal { gap, cause, rank, kept }
-                        }
-                    });
-                }
+            let mut explanation = Explanation { gap, cause, rank, kept: None };
+            if kind.keeps_counterexample() {
+                // A mark says that nothing else explains the counterexample.
+                let from = example.failed_at.or(example.operations.last().copied()).unwrap_or_default();
+                let mark = Because { kind: kind.id(), from, to: None, text: explanation.cause.detail.clone() };
+                explanation.kept = Some(Box::new(KeptExample { example, mark, is_beside_other: false }));
+                return Err(undecided.unwrap_or(explanation));
             }
+            if !explanation.is_undecided() {
+                return Err(explanation);
+            }
+            undecided.get_or_insert(explanation);
         }
         undecided.map_or(Ok(example), Err)
     }
 }
 
 /// The outcome without the violations that a gap may explain. `conclude` words the counterexamples that stay.
-pub(super) fn weigh(
+pub(super) fn allow_for(
     check: &Prepared<'_>,
     property: &'static PropertyEntry,
-    mut outcome: Outcome,
-    admitted: Admitted<'_>,
+    outcome: Outcome,
+    allowed: Allowed<'_>,
     conclude: impl FnOnce(Outcome) -> Outcome,
 ) -> Outcome {
     let Verdict::Violated(examples) = &outcome.verdict else { return conclude(outcome) };
-    let hearing = Hearing { check, property, outcome: &outcome, excuses: all(admitted, check.history) };
+    let gaps = Gaps { check, property, outcome: &outcome, kinds: all(allowed, check.history) };
 
-    let mut standing = Vec::new();
-    let mut marks = Vec::new();
-    let mut acquittals = Vec::new();
-    let mut excused = Vec::new();
-    let mut also_unknown = Vec::new();
+    let (mut standing, mut undecided) = (Vec::new(), outcome.unknown.clone());
+    let (mut marks, mut explanations) = (BTreeMap::new(), Vec::new());
     for example in examples {
-        let first = hearing.ask_all(example.clone(), Period::default());
-        match first.or_else(|acquittal| rest::unexplained(&hearing, &example.partition, acquittal)) {
+        let key = &example.partition;
+        let first = gaps.ask_all(example.clone(), Period::default());
+        match first.or_else(|explanation| rest::unexplained(&gaps, key, explanation)) {
             Ok(unexplained) => standing.push(unexplained),
-            Err(Acquittal { kept: Some(kept), .. }) => {
-                let Suspicion { example: suspect, mark, is_beside_other } = *kept;
-                also_unknown.extend(is_beside_other.then(|| suspect.partition.clone()));
-                marks.push((suspect.partition.clone(), mark));
-                standing.push(suspect);
+            Err(Explanation { kept: Some(kept), .. }) => {
+                undecided.extend(kept.is_beside_other.then(|| kept.example.partition.clone()));
+                marks.insert(kept.example.partition.clone(), kept.mark);
+                standing.push(kept.example);
             }
-            Err(acquittal) => {
-                excused.push(example.partition.clone());
-                acquittals.push(acquittal);
+            Err(explanation) => {
+                undecided.push(key.clone());
+                explanations.push(explanation);
             }
         }
     }
+    drop(gaps);
 
-    drop(hearing);
+    // Of several causes, a limit comes first, and then the gap that was needed last.
+    let foremost = explanations.into_iter().rev().max_by_key(|it| (it.is_undecided(), it.rank));
+    let whole = foremost.map_or(Whole::Holds, |explanation| Whole::Unknown(explanation.cause));
 
-    // Of several causes, a limit comes first, and then the excuse that was needed last.
-    let foremost = acquittals.into_iter().rev().max_by_key(|acquittal| (acquittal.is_undecided(), acquittal.rank));
-    excused.sort();
-    match foremost {
-        Some(acquittal) if standing.is_empty() => {
-            outcome.verdict = Verdict::Unknown(acquittal.cause);
-            outcome.unknown.append(&mut outcome.violated);
-        }
-        _ => {
-            outcome.verdict = Verdict::Violated(standing);
-            outcome.unknown.extend(outcome.violated.extract_if(.., |key| excused.binary_search(key).is_ok()));
-        }
-    }
-    outcome.unknown.append(&mut also_unknown);
-    outcome.unknown.sort();
-
-    let mut outcome = conclude(outcome);
+    let mut outcome = conclude(outcome.with_verdicts(KeyVerdicts::new(standing, undecided, whole)));
     if let Verdict::Violated(examples) = &mut outcome.verdict {
-        let marks = BTreeMap::from_iter(marks);
         for example in examples {
             example.because.extend(marks.get(&example.partition).cloned());
         }

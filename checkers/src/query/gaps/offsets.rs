@@ -1,6 +1,6 @@
 //! The offsets between the clocks of hosts, as far as the calls between them bound those. A violation stands if it does for all.
 
-use super::{Admitted, Answer, Case, Excuse, Surroundings, by_verdict, weigh};
+use super::{Allowed, Answer, Case, GapKind, Surroundings, by_verdict};
 use crate::properties::TimeUse;
 use crate::query::Query;
 use crate::verdict::Verdict;
@@ -34,12 +34,11 @@ impl<'s> ProvenOffsets<'s> {
         let history = case.check.history.with_clocks(corrections);
         let query = Query { model: Some(case.check.entry.id), ..case.check.query.clone() };
         let check = case.check.again(&history, &query).ok()?;
-        let admitted = Admitted::AllButSkew(Some(self.surroundings));
-        Some(weigh(&check, case.property, check.settle(case.property), admitted, |outcome| outcome).verdict)
+        Some(check.verdict_allowing(case.property, Allowed::AllButSkew(Some(self.surroundings))))
     }
 }
 
-impl Excuse for ProvenOffsets<'_> {
+impl GapKind for ProvenOffsets<'_> {
     fn id(&self) -> &'static str {
         "clock-offsets"
     }

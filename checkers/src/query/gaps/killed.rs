@@ -1,22 +1,25 @@
 //! An instance that is killed loses its last batch of spans. Nothing shows that but its silence, and a value that nobody wrote.
 
-use super::{Answer, Case, Excuse, Gap, SilentInstance, Surroundings, recorded_times};
+use super::{Answer, Case, Gap, GapKind, SilentInstance, Surroundings, recorded_times};
 use crate::history::{Status, Value};
 use crate::models::Access;
 use crate::order::Sort;
 use crate::query::Prepared;
-use std::cell::OnceCell;
+use std::cell::{OnceCell, RefCell};
 use std::collections::BTreeMap;
+use std::rc::Rc;
 
 pub(super) struct KilledWriter<'s> {
     surroundings: &'s dyn Surroundings,
     /// Those that wrote, in the order in which they fell silent.
     writers: OnceCell<Vec<SilentInstance>>,
+    /// By key.
+    unwritten: RefCell<BTreeMap<Value, Rc<Unwritten>>>,
 }
 
 impl<'s> KilledWriter<'s> {
     pub(super) fn new(surroundings: &'s dyn Surroundings) -> Self {
-        Self { surroundings, writers: OnceCell::new() }
+        Self { surroundings, writers: OnceCell::new(), unwritten: RefCell::default() }
     }
 
     /// The first writer whose silence explains a counterexample, with the gap that it leaves.
@@ -34,11 +37,37 @@ impl<'s> KilledWriter<'s> {
             writers.order_by_number(|instance| instance.since);
             writers
         });
-        writers.iter().find_map(|writer| Some((writer, gap_of(writer, case)?)))
+        let first = writers.first()?;
+
+        // The results of a counter or a lock do not show which change they saw.
+        if example.failed_at.is_some_and(|failed| check.model.footprint(check.history, failed) == Ok(None)) {
+            let writer = writers.iter().find(|writer| overlaps(writer, case))?;
+            return Some((writer, Gap { from: writer.since, until: writer.until }));
+        }
+
+        // A writer explains only what was read after it fell silent, so the first one explains most.
+        self.needs_lost_write(case, first.since).then(|| (first, case.own_gap()))
+    }
+
+    /// Whether a counterexample may rest on a value that nobody wrote, and that was first read after a time.
+    fn needs_lost_write(&self, case: &Case<'_, '_>, since: i64) -> bool {
+        let Case { check, example, .. } = *case;
+        let find = || Rc::new(unwritten(check, check.operations_on(&example.partition)));
+        let lost = Rc::clone(self.unwritten.borrow_mut().entry(example.partition.clone()).or_insert_with(find));
+        let is_lost = |seen: &Placed| lost.get(seen).is_some_and(|first_read| *first_read >= since);
+        if case.results().any(|index| accesses(check, index).0.iter().any(is_lost)) {
+            return true;
+        }
+
+        // Until a read shows the value, it may be why a condition fails.
+        let gap = case.own_gap();
+        example.failed_at.is_some_and(|failed| accesses(check, failed).0.is_empty())
+            && gap.from >= since
+            && lost.values().any(|first_read| *first_read >= since && gap.until < *first_read)
     }
 }
 
-impl Excuse for KilledWriter<'_> {
+impl GapKind for KilledWriter<'_> {
     fn id(&self) -> &'static str {
         "killed-writer"
     }
@@ -56,32 +85,19 @@ impl Excuse for KilledWriter<'_> {
     }
 }
 
-/// The gap that a writer leaves, if its lost spans may explain a counterexample.
-fn gap_of(writer: &SilentInstance, case: &Case<'_, '_>) -> Option<Gap> {
-    let Case { check, example, .. } = *case;
-
-    // The results of a counter or a lock do not show which change they saw.
-    if example.failed_at.is_some_and(|failed| check.model.footprint(check.history, failed) == Ok(None)) {
-        let (since, until) = (case.part.since.unwrap_or(i64::MIN), case.end(recorded_times));
-        let is_own = |index: &u32| writer.operations.binary_search(index).is_ok();
-        let is_affected = since <= writer.until && writer.since <= until;
-        let is_used = check.operations_on(&example.partition).iter().any(is_own);
-        return (is_affected && is_used).then_some(Gap { from: writer.since, until: writer.until });
-    }
-
-    let mut lost = unwritten(check, check.operations_on(&example.partition));
-    lost.retain(|_, first_read| *first_read >= writer.since);
-
-    // Until a read shows the value, it may be why a condition fails.
-    let gap = case.own_gap();
-    let may_be_hidden = lost.values().any(|first_read| gap.from >= writer.since && gap.until < *first_read);
-    let is_unclear = |index: u32| may_be_hidden && accesses(check, index).0.is_empty();
-    let is_seen = |index: u32| accesses(check, index).0.iter().any(|seen| lost.contains_key(seen));
-    (case.results().any(is_seen) || example.failed_at.is_some_and(is_unclear)).then_some(gap)
+/// Whether a writer has used the key of a counterexample, and may have lost spans before its end.
+fn overlaps(writer: &SilentInstance, case: &Case<'_, '_>) -> bool {
+    let on_key = case.check.operations_on(&case.example.partition);
+    case.part.since.is_none_or(|since| since <= writer.until)
+        && writer.since <= case.end(recorded_times)
+        && writer.operations.iter().any(|index| on_key.binary_search(index).is_ok())
 }
 
 /// A place and its value.
 type Placed = (Value, Value);
+
+/// The values that no operation wrote, each with the time at which its first read returned.
+type Unwritten = BTreeMap<Placed, i64>;
 
 /// What an operation read, and what it wrote.
 fn accesses(check: &Prepared<'_>, index: u32) -> (Vec<Placed>, Vec<Placed>) {
@@ -97,8 +113,7 @@ fn accesses(check: &Prepared<'_>, index: u32) -> (Vec<Placed>, Vec<Placed>) {
     (read, written)
 }
 
-/// The values that no operation wrote, each with the time at which its first read returned.
-fn unwritten(check: &Prepared<'_>, indices: &[u32]) -> BTreeMap<Placed, i64> {
+fn unwritten(check: &Prepared<'_>, indices: &[u32]) -> Unwritten {
     let (mut first_reads, mut all_written) = (BTreeMap::new(), Vec::new());
     for &index in indices {
         let (read, mut written) = accesses(check, index);

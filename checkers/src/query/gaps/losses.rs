@@ -6,7 +6,7 @@
 //! A client that falls silent may have lost operations too. That is only presumed, so it is an entry of its own, which is asked
 //! later: a verdict names the silence if it needs it, and the user can then rule it out.
 
-use super::{Answer, Case, Excuse, Gap, is_memoryless, recorded_times};
+use super::{Answer, Case, Gap, GapKind, is_memoryless, recorded_times};
 use crate::history::{Loss, OPEN};
 use crate::query::redis::ATOMIC;
 use std::collections::BTreeSet;
@@ -19,7 +19,7 @@ pub(super) struct LostOperations {
 
 const CUT_OFF: &str = "clocks differ, so an operation before `--since` may have come after the first ones";
 
-impl Excuse for LostOperations {
+impl GapKind for LostOperations {
     fn id(&self) -> &'static str {
         if self.is_silence { "silence" } else { "lost-operations" }
     }

@@ -14,7 +14,7 @@ pub(super) fn is_outdated_read(case: &Case<'_, '_>, skew: i64) -> bool {
     let seen = history.operation(read);
     let is_hit = history.function(read as usize) == "get"
         && seen.status == Status::Ok
-        && !RedisString::new(history, &[], &case.check.premises()).found_nothing(history, read);
+        && !RedisString::new(history, &[], &case.check.commands().premises()).found_nothing(history, read);
     if !is_hit {
         return false;
     }

@@ -1,6 +1,6 @@
 //! A sample of the traces may lack any operation.
 
-use super::{Answer, Case, Excuse, Gap};
+use super::{Answer, Case, Gap, GapKind};
 use crate::history::OPEN;
 use crate::properties::Decide;
 
@@ -12,7 +12,7 @@ const MONOTONIC_MODELS: [&str; 2] = ["unique-ids", "echo"];
 
 pub(super) struct SampledTraces;
 
-impl Excuse for SampledTraces {
+impl GapKind for SampledTraces {
     fn id(&self) -> &'static str {
         "sampling"
     }

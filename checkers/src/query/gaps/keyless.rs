@@ -1,7 +1,7 @@
 //! An operation that has no key and that the model lacks, such as a transaction or a flush, may have changed any key or given
 //! it a deadline.
 
-use super::{Answer, Case, Excuse, Gap, recorded_times};
+use super::{Answer, Case, Gap, GapKind, recorded_times};
 use crate::history::{OPEN, Status};
 use crate::query::Prepared;
 use std::cell::OnceCell;
@@ -16,7 +16,7 @@ pub(super) struct KeylessChange {
     first: OnceCell<Option<u32>>,
 }
 
-impl Excuse for KeylessChange {
+impl GapKind for KeylessChange {
     fn id(&self) -> &'static str {
         "keyless-change"
     }
