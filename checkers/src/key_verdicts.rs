@@ -15,8 +15,8 @@ use crate::verdict::{Because, Cause, CauseKind, Counterexample, Outcome, Verdict
 use std::collections::BTreeSet;
 
 /// A counterexample, in the form of a checker or in that of a report.
-pub trait Evidence: Clone {
-    /// Why a verdict with such evidence is unknown.
+pub trait KeyedExample: Clone {
+    /// Why a verdict with such counterexamples is unknown.
     type Cause: Clone + From<Cause>;
 
     /// [`Value::Nil`] if the history has only one object.
@@ -65,14 +65,14 @@ impl Withheld {
 
 /// The keys that do not hold, and the verdict on the rest.
 #[derive(Clone)]
-pub struct KeyVerdicts<E: Evidence> {
+pub struct KeyVerdicts<E: KeyedExample> {
     violations: Vec<E>,
     /// [`Value::Nil`] stands for a key whose name is not known.
     undecided: BTreeSet<Value>,
     whole: Whole<E::Cause>,
 }
 
-impl<E: Evidence> KeyVerdicts<E> {
+impl<E: KeyedExample> KeyVerdicts<E> {
     pub fn new(violations: Vec<E>, undecided: impl IntoIterator<Item = Value>, whole: Whole<E::Cause>) -> Self {
         Self { violations, undecided: undecided.into_iter().collect(), whole }
     }
@@ -191,7 +191,7 @@ impl<E: Evidence> KeyVerdicts<E> {
     }
 }
 
-impl Evidence for Counterexample {
+impl KeyedExample for Counterexample {
     type Cause = Cause;
 
     fn key(&self) -> &Value {

@@ -5,7 +5,7 @@ use std::fs;
 use std::path::Path;
 
 /// The modules of `checkers/src` from the bottom up. Each may import only those before it.
-const LAYERS: &str = "suggest shorten intern order history doubt verdict budget explain vocabulary specification search models isolation properties query online recorder";
+const LAYERS: &str = "suggest shorten intern order history doubt verdict key_verdicts budget explain vocabulary specification search models isolation properties query online recorder";
 
 /// A module as its path from the root of the crate.
 type Module = Vec<String>;

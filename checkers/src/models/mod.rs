@@ -81,7 +81,7 @@ pub use multi_register::MultiRegister;
 pub use mutex::{Mutex, MutexKind};
 pub use priority_queue::PriorityQueue;
 pub use register::Register;
-pub(crate) use results::{DELETES, REFUSED, RESULTS, is_stated, may_be_refusal, may_refuse, states_refusals};
+pub(crate) use results::{DELETES, REFUSED, RESULTS, is_stated, may_refuse, states_refusals};
 pub use semaphore::Semaphore;
 pub(crate) use set::Op as SetOp;
 pub use set::Set;

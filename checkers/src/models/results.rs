@@ -2,10 +2,8 @@
 //!
 //! Such a change is another operation of the same model, a compare-and-set or an `add-and-get`, so it is translated.
 
-use super::{Access, AnyModel, BadOption, Call, Model, OptionDoc, Options, Unsupported, erase, truth};
+use super::{Access, AnyModel, BadOption, Call, Model, OptionDoc, Options, Unsupported, erase};
 use crate::history::{History, Value};
-use crate::vocabulary::is_among;
-use crate::vocabulary::outcomes::{OK, is_acknowledgment};
 
 pub(crate) const RESULTS: OptionDoc = OptionDoc {
     name: "results",
@@ -40,12 +38,6 @@ pub(crate) fn states_refusals(options: &[(String, Value)]) -> bool {
 pub(crate) fn may_refuse(options: &[(String, Value)], history: &History) -> bool {
     let writes_booleans = || history.operations().iter().any(|op| matches!(op.input, Value::Bool(_)));
     states_refusals(options) || !is_stated(options) && !writes_booleans()
-}
-
-/// Whether the result of a change may say that it did not happen: false, 0, a flag that is false, or a word that is no success.
-pub(crate) fn may_be_refusal(result: &Value) -> bool {
-    let is_other_word = |text: &str| !is_among(text, OK) && !text.contains(|letter: char| letter.is_ascii_digit());
-    truth(result) == Some(false) || !is_acknowledgment(result) && result.as_str().is_some_and(is_other_word)
 }
 
 #[derive(Clone, Copy, Debug)]

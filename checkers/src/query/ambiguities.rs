@@ -6,7 +6,8 @@
 //! | `put → false` | the put was refused | it stored its value, and the key was not new |
 //! | `put → 0` every time | an acknowledgment | every put was refused |
 
-use super::guesses::{Ambiguity, Meaning, StartOption};
+use super::guesses::{Ambiguity, Guessing, Meaning, StartOption};
+use super::results::may_be_refusal;
 use super::{Prepared, Query, prepare};
 use crate::budget::{Budget, Shrink, Stop};
 use crate::explain::brief;
@@ -33,7 +34,7 @@ pub(super) fn under_both_meanings(
     property: &'static PropertyEntry,
     mut outcome: Outcome,
 ) -> Outcome {
-    if outcome.violated.is_empty() || check.query.is_partition {
+    if outcome.violated.is_empty() || check.query.guessing != Guessing::All {
         return outcome;
     }
 
@@ -104,7 +105,7 @@ fn constant_result(check: &Prepared<'_>) -> Option<Ambiguity> {
     let first = *check.recorded.interpretation.unchecked.first()?;
     let (function, result) = (history.operation(first).function, &history.operation(first).output);
     let changes = history.operations().iter().filter(|op| op.function == function && op.status == Status::Ok);
-    if !models::may_be_refusal(result) || changes.clone().any(|op| op.output != *result) {
+    if !may_be_refusal(result) || changes.clone().any(|op| op.output != *result) {
         return None;
     }
 

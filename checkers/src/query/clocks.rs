@@ -5,7 +5,7 @@
 //! if there are clocks within the bounds for which it holds, which [`Search`] looks for. Otherwise the verdict is
 //! unknown: the orders that are left may need a clock that is fast at one operation and slow at another.
 
-use super::gaps::Allowed;
+use super::allowed::Allowed;
 use super::{Prepared, Query, QueryError, Surroundings};
 use crate::history::{History, OPEN};
 use crate::key_verdicts::{Keys, Withheld};

@@ -18,8 +18,8 @@
 //! [`Prepared::decide`] has the first three steps. If they reach a limit, a stronger or a weaker level may settle the property
 //! ([`lattice`]). Steps 2 to 4 change verdicts only through [`KeyVerdicts`](crate::key_verdicts::KeyVerdicts).
 
+use super::allowed::Allowed;
 use super::excerpt::Periods;
-use super::gaps::Allowed;
 use super::lattice::Level;
 use super::proof::Proof;
 use super::recheck::recheck;

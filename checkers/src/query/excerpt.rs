@@ -1,6 +1,6 @@
 //! A period of a recording as a history of its own, whose objects start in an unknown state.
 
-use super::gaps::Allowed;
+use super::allowed::Allowed;
 use super::{Prepared, Query, younger};
 use crate::budget::Shrink;
 use crate::history::{

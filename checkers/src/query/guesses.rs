@@ -6,9 +6,21 @@
 //! the history ([`Ambiguity`]). The cause then gives each meaning with its verdict, and the setting that states it.
 
 use crate::history::Value;
-use crate::key_verdicts::{Evidence, KeyVerdicts, Keys, Withheld};
+use crate::key_verdicts::{KeyVerdicts, KeyedExample, Keys, Withheld};
 use crate::verdict::{Cause, CauseKind};
 use crate::vocabulary::is_unset;
+
+/// The guesses that a check tries.
+#[derive(Clone, Debug, Default, PartialEq, Eq)]
+pub enum Guessing {
+    /// All that a violation calls for.
+    #[default]
+    All,
+    /// In a partition, only the one that the driver asks for: none, this initial value for all keys, or one for each key.
+    Nothing,
+    CommonStart(Value),
+    OwnStarts,
+}
 
 /// One way to understand a history, with the model option that states it.
 #[derive(Clone, Debug)]
@@ -38,11 +50,11 @@ pub struct Ambiguity {
 
 impl Ambiguity {
     /// Withholds the violations that rest on the assumed meaning, given the verdicts under the other one.
-    pub fn weigh<E: Evidence>(&self, verdicts: &mut KeyVerdicts<E>, under_other: &KeyVerdicts<E>) {
+    pub fn weigh<E: KeyedExample>(&self, verdicts: &mut KeyVerdicts<E>, under_other: &KeyVerdicts<E>) {
         verdicts.agree(under_other, Withheld::Violations, Cause::missing_data(self.hint(under_other)).into());
     }
 
-    fn hint<E: Evidence>(&self, under_other: &KeyVerdicts<E>) -> String {
+    fn hint<E: KeyedExample>(&self, under_other: &KeyVerdicts<E>) -> String {
         let Self { assumed, other } = self;
         let verdict = if under_other.holds() { "not" } else { "no violation is known" };
         format!(
@@ -76,22 +88,22 @@ impl StartOption {
 
 /// A check that can be repeated from other starts.
 pub trait StartCheck {
-    type Evidence: Evidence;
+    type Example: KeyedExample;
 
     /// The initial values that the first results of a key suggest.
     fn proposed_starts(&self, key: &Value) -> Vec<Value>;
 
     /// The verdicts if all keys began with the value that one key has suggested. `None` if they can't explain that key.
-    fn with_start(&self, start: &Value, key: &Value) -> Option<KeyVerdicts<Self::Evidence>>;
+    fn with_start(&self, start: &Value, key: &Value) -> Option<KeyVerdicts<Self::Example>>;
 
     /// The verdicts if each key may have begun with a value of its own. `None` if that is no different.
-    fn with_own_starts(&self, first: &KeyVerdicts<Self::Evidence>) -> Option<KeyVerdicts<Self::Evidence>>;
+    fn with_own_starts(&self, first: &KeyVerdicts<Self::Example>) -> Option<KeyVerdicts<Self::Example>>;
 
     /// When the operation returned that a counterexample blames.
-    fn blamed_return(&self, example: &Self::Evidence) -> Option<i64>;
+    fn blamed_return(&self, example: &Self::Example) -> Option<i64>;
 
     /// The verdicts of [`Self::with_start`], with counterexamples that are fit to be shown.
-    fn minimized(&self, _start: &Value, verdicts: KeyVerdicts<Self::Evidence>) -> KeyVerdicts<Self::Evidence> {
+    fn minimized(&self, _start: &Value, verdicts: KeyVerdicts<Self::Example>) -> KeyVerdicts<Self::Example> {
         verdicts
     }
 
@@ -109,7 +121,7 @@ pub enum AssumedStart {
 }
 
 /// Verdicts, and the start that they assume.
-pub struct Started<E: Evidence> {
+pub struct Started<E: KeyedExample> {
     pub verdicts: KeyVerdicts<E>,
     pub start: AssumedStart,
 }
@@ -120,8 +132,8 @@ pub struct Started<E: Evidence> {
 pub fn weigh_starts<C: StartCheck>(
     check: &C,
     option: &StartOption,
-    first: &KeyVerdicts<C::Evidence>,
-) -> Started<C::Evidence> {
+    first: &KeyVerdicts<C::Example>,
+) -> Started<C::Example> {
     let common = with_common_start(check, option, first);
     if !common.verdicts.is_violated() {
         return common;
@@ -139,10 +151,10 @@ pub fn weigh_starts<C: StartCheck>(
 pub(super) fn with_common_start<C: StartCheck>(
     check: &C,
     option: &StartOption,
-    first: &KeyVerdicts<C::Evidence>,
-) -> Started<C::Evidence> {
+    first: &KeyVerdicts<C::Example>,
+) -> Started<C::Example> {
     let mut best = Started { verdicts: first.clone(), start: AssumedStart::Default };
-    let Some(key) = first.violations().first().map(Evidence::key) else { return best };
+    let Some(key) = first.violations().first().map(KeyedExample::key) else { return best };
 
     for start in check.proposed_starts(key).into_iter().filter(|start| *start != option.default) {
         let Some(other) = check.with_start(&start, key) else { continue };
@@ -175,8 +187,8 @@ pub(super) fn with_common_start<C: StartCheck>(
 /// that merely saw the initial value must not be blamed for a later violation.
 fn explains_more<C: StartCheck>(
     check: &C,
-    one: &KeyVerdicts<C::Evidence>,
-    other: &KeyVerdicts<C::Evidence>,
+    one: &KeyVerdicts<C::Example>,
+    other: &KeyVerdicts<C::Example>,
     compared: usize,
 ) -> bool {
     let (ours, theirs) = (one.violated_keys(), other.violated_keys());

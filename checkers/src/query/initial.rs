@@ -5,7 +5,7 @@
 
 use super::Prepared;
 use super::first_reads::{FirstReads, may_start_absent};
-use super::guesses::{AssumedStart, StartCheck, StartOption, Started, weigh_starts, with_common_start};
+use super::guesses::{AssumedStart, Guessing, StartCheck, StartOption, Started, weigh_starts, with_common_start};
 use crate::budget::{Budget, Shrink, Stop};
 use crate::history::Value;
 use crate::key_verdicts::{KeyVerdicts, Keys, Whole, Withheld};
@@ -111,16 +111,21 @@ pub(super) fn from_any_start(check: &Prepared<'_>, property: &'static PropertyEn
         outcome = outcome.with_verdicts(restart.adopt(started));
     }
 
-    let Some(open) = OpenStart::of(check).filter(|_| !is_certain && !outcome.violated.is_empty()) else {
-        return outcome;
-    };
+    let Some(open) = OpenStart::of(check).filter(|_| !is_certain) else { return outcome };
     let restart = Restart::new(check, property, &open);
-    let first = outcome.verdicts();
-    if check.query.is_partition {
-        return outcome.with_verdicts(restart.with_own_starts(&first).unwrap_or(first));
+    let verdicts = match &check.query.guessing {
+        Guessing::CommonStart(start) => {
+            restart.model(start).map(|model| check.judge(property, &*model, &check.budget_of_guess()).verdicts())
+        }
+        _ if outcome.violated.is_empty() => None,
+        Guessing::Nothing => None,
+        Guessing::OwnStarts => restart.with_own_starts(&outcome.verdicts()),
+        Guessing::All => Some(restart.adopt(weigh_starts(&restart, &open.option, &outcome.verdicts()))),
+    };
+    match verdicts {
+        Some(verdicts) => outcome.with_verdicts(verdicts),
+        None => outcome,
     }
-    let started = weigh_starts(&restart, &open.option, &first);
-    outcome.with_verdicts(restart.adopt(started))
 }
 
 /// A weaker level may let a read see a later write, so it can hold from an empty store although real time rules that out.
@@ -149,7 +154,7 @@ struct Restart<'c, 'h> {
 }
 
 impl StartCheck for Restart<'_, '_> {
-    type Evidence = Counterexample;
+    type Example = Counterexample;
 
     fn proposed_starts(&self, key: &Value) -> Vec<Value> {
         self.open.proposals(self.check, key)
@@ -170,7 +175,8 @@ impl StartCheck for Restart<'_, '_> {
         }
 
         // The store may not have been emptied.
-        let has_several_keys = check.query.is_partition || check.objects.len() > 1 && !check.is_store();
+        let has_several_keys =
+            check.query.guessing == Guessing::OwnStarts || check.objects.len() > 1 && !check.is_store();
         let may_differ = || has_several_keys && (self.is_local() || self.linearizability_needs_own_starts());
         (check.history.begins_late() || may_differ()).then(|| self.with_guessed_starts(first))
     }
@@ -206,7 +212,7 @@ impl<'c, 'h> Restart<'c, 'h> {
     }
 
     /// Lets replays begin as the verdict on linearizability does.
-    fn adopt(self, started: Started<Counterexample>) -> Verdicts {
+    fn adopt(&self, started: Started<Counterexample>) -> Verdicts {
         if self.property.id == linearizability::ENTRY.id {
             let starts = match &started.start {
                 AssumedStart::Default => BTreeMap::new(),

@@ -5,7 +5,8 @@
 //! not. Those levels get a short search before a long one of the level itself begins.
 
 use super::Prepared;
-use super::gaps::{self, Allowed};
+use super::allowed::Allowed;
+use super::gaps;
 use crate::budget::Budget;
 use crate::isolation::{Anomaly, has_predicates};
 use crate::properties::{self, Decide, PropertyEntry, Subject, TimeUse, sessions};

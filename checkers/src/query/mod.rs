@@ -1,8 +1,10 @@
 //! Runs a query on a history: selects the model, and splits the history by key. [`decide`] has the way from there to the verdict.
 
+mod allowed;
 mod ambiguities;
 mod anomalies;
 mod clocks;
+mod collections;
 mod custom;
 mod decide;
 mod digested;
@@ -66,8 +68,8 @@ use crate::models::{self, AnyModel, KeyModels, Model, ModelEntry, Options, Unsup
 use crate::properties::{self, Object, Standing, Subject, linearizability, strongest};
 use crate::suggest::{no_such, suggest};
 use crate::verdict::{Outcome, Verdict, Witness};
+use allowed::Allowed;
 use first_reads::FirstReads;
-use gaps::Allowed;
 use lattice::Level;
 use objects::{by_key, everything};
 use recheck::recheck;
@@ -97,9 +99,9 @@ pub struct Query<'a> {
     /// Whether the initial state given by the model and its options is certain, even if the history does not state it.
     /// Otherwise a violation that a different initial state would explain is reported as unknown.
     pub start_is_known: bool,
-    /// Whether the history has only some keys of a larger one. A guess about all keys is then for the caller to try.
+    /// A guess about all keys is for the caller to try if the history has only some of them.
     #[doc(hidden)]
-    pub is_partition: bool,
+    pub guessing: guesses::Guessing,
     /// Limits.
     pub budget: Budget,
 }
@@ -114,7 +116,7 @@ impl Default for Query<'_> {
             shrink: Shrink::Auto,
             fail_fast: false,
             start_is_known: false,
-            is_partition: false,
+            guessing: guesses::Guessing::All,
             budget: Budget::default(),
         }
     }

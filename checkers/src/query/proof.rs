@@ -4,8 +4,8 @@
 //! [`super::recheck`] has confirmed it from the start state that the whole history suggests. A reader who has only the
 //! counterexample may not know that state, so it gains the operations that reveal it, or else becomes an excerpt.
 
-use super::gaps::Allowed;
-use super::guesses::Ambiguity;
+use super::allowed::Allowed;
+use super::guesses::{Ambiguity, Guessing};
 use super::{Prepared, Query};
 use crate::budget::Shrink;
 use crate::history::Value;
@@ -93,6 +93,7 @@ impl<'c, 'h> Proof<'c, 'h> {
             model: Some(self.check.entry.id),
             options: &self.options,
             shrink: Shrink::Off,
+            guessing: Guessing::All,
             budget,
             ..self.check.query.clone()
         };

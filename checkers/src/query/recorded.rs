@@ -5,7 +5,7 @@
 //! - If clients record a value only when the call returns, a call that never returned wrote an unknown value.
 //! - A `drain` is a loop of dequeues. The model takes it for one step, which is only right if nothing ran beside it.
 
-use super::results::{Interpretation, Question, Trial, Unread};
+use super::results::{Interpretation, Question, Trial, Unread, may_be_refusal};
 use super::{Prepared, Query, first_reads, prepare, shapes, spelling};
 use crate::budget::Budget;
 use crate::history::{History, Operation, Status, Value};
@@ -61,7 +61,7 @@ impl Recorded {
                 (Status::Info, _) if op.input.is_nil() && takes_value(op) => blank.push(index),
                 (Status::Ok, Value::Bool(false)) if refuses[op.function as usize] => recorded.refused.push(index),
                 _ if !is_change(op) => {}
-                (Status::Ok, output) if refuses_with_words && models::may_be_refusal(output) && *output != op.input => {
+                (Status::Ok, output) if refuses_with_words && may_be_refusal(output) && *output != op.input => {
                     recorded.refused.push(index);
                 }
                 (Status::Ok, output) if !is_acknowledgment(output) && *output != op.input => answered.push(index),

@@ -15,7 +15,8 @@ use crate::intern::HASHER;
 use crate::models::{self, ConcurrentMap, ModelEntry, Options, VersionSurvey, flagged, is_stated, truth, was_there};
 use crate::order::Sort;
 use crate::vocabulary::fields::CIRCUMSTANCES;
-use crate::vocabulary::outcomes::{is_acknowledgment, is_http_status, looks_like_error};
+use crate::vocabulary::is_among;
+use crate::vocabulary::outcomes::{OK, is_acknowledgment, is_http_status, looks_like_error};
 use foldhash::fast::FixedState;
 use hashbrown::HashSet;
 use std::collections::BTreeSet;
@@ -418,6 +419,12 @@ impl<'a> Inquiry<'a> {
         self.found.trial = None;
         self.found.unread.insert(0, Unread { question, may_excuse: true, may_hide: true });
     }
+}
+
+/// Whether the result of a change may say that it did not happen: false, 0, a flag that is false, or a word that is no success.
+pub(super) fn may_be_refusal(result: &Value) -> bool {
+    let is_other_word = |text: &str| !is_among(text, OK) && !text.contains(|letter: char| letter.is_ascii_digit());
+    truth(result) == Some(false) || !is_acknowledgment(result) && result.as_str().is_some_and(is_other_word)
 }
 
 /// Whether two results differ at most in parts that say where and how fast they were made.

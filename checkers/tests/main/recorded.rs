@@ -100,7 +100,10 @@ fn warnings(model: &str, rows: &[(&str, Value, Option<Value>)]) -> Vec<String> {
 fn a_change_that_returned_false_did_not_happen() {
     assert_eq!(verdict("stack", &[ok("push", 1, false), ok("pop", NIL, NIL)]), "holds");
     assert_eq!(verdict("stack", &[ok("push", 1, false), ok("pop", NIL, 1)]), "violated");
-    assert_eq!(verdict("kv", &[ok("put", 1, true), ok("put", 2, false), ok("get", NIL, 2)]), "violated");
+    // Of a put, false may also say that the key was not new.
+    let seen = [ok("put", 1, true), ok("put", 2, false), ok("get", NIL, 2)];
+    assert_eq!(verdict("kv", &seen), "unknown");
+    assert_eq!(ask(&sequence(&seen), "kv", "linearizable", &[("results", "refused".into())]).verdict.id(), "violated");
     assert_eq!(verdict("mutex", &[ok("acquire", NIL, true), ok("acquire", NIL, false)]), "holds");
     assert_eq!(verdict("kv", &[ok("put", 1, NIL), ok("delete", NIL, false), ok("get", NIL, 1)]), "violated");
     // This result repeats the input, and that of a set has a meaning of its own.

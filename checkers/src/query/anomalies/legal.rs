@@ -14,7 +14,7 @@
 //! and either of two replicas may be the one that diverged. `kafka` has no sequential rule, and an external model can judge
 //! only recorded operations.
 
-use super::{Candidates, MAX_COMBINATIONS, Violated, candidates, short, weaker};
+use super::{Candidates, MAX_COMBINATIONS, Violated, candidates, short};
 use crate::budget::{Budget, Shrink};
 use crate::explain::alternatives::{MAX_LISTED, alternatives, consecutive};
 use crate::history::{Complete, Completion, History, HistoryBuilder, Value};
@@ -101,24 +101,14 @@ impl fmt::Display for LegalResults {
     }
 }
 
-/// The legal results of the failed operation; `None` if none is found within the limits. Without real time, no operation fails
-/// first, so a weaker level lists those of the `culprit` of a named anomaly, or else looks for one.
-pub(super) fn results(check: &Prepared<'_>, object: &Violated<'_>, culprit: Option<u32>) -> Option<LegalResults> {
-    if check.query.shrink == Shrink::Off || object.indices.is_empty() {
-        return None;
-    }
-
-    let failed = object.example.failed_at.filter(|&failed| object.is_ok(failed));
-    match object.property.id {
-        "linearizable" if can_judge_variants(check, object.indices.iter().copied()) => {
-            in_real_time(check, object, failed?)
-        }
-        "regular" | "safe" if check.has_single_values() => {
-            in_real_time(check, object, failed.filter(|&failed| object.only_reads(failed))?)
-        }
-        "linearizable" | "regular" | "safe" => None,
-        _ => weaker::results(check, object, culprit),
-    }
+/// The legal results of the failed operation under a level that respects real time.
+pub(super) fn results(check: &Prepared<'_>, object: &Violated<'_>) -> Option<LegalResults> {
+    let failed = object.example.failed_at.filter(|&failed| object.is_ok(failed))?;
+    let can_tell = match object.property.id {
+        "linearizable" => can_judge_variants(check, object.indices.iter().copied()),
+        _ => check.has_single_values() && object.only_reads(failed),
+    };
+    if can_tell { in_real_time(check, object, failed) } else { None }
 }
 
 /// The legal results under a level for which only the object's operations up to the read's return matter.

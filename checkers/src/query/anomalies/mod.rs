@@ -29,7 +29,7 @@ mod weaker;
 use super::Prepared;
 use super::clocks::duration;
 use super::redis::ATOMIC;
-use crate::budget::Stop;
+use crate::budget::{Shrink, Stop};
 use crate::explain::{AnomalyName, Sentence, brief, concluding_step, shorten, words};
 use crate::history::{History, Status, Value};
 use crate::models::redis::RedisString;
@@ -114,7 +114,7 @@ pub(super) fn add_conclusion(
     let context = has_context.then(|| context::of_contradicted_write(&object, defined.as_ref().unwrap_or(&stated)));
 
     let culprit = defined.as_ref().or(has_name.then_some(&stated)).map(|conclusion| conclusion.operation);
-    let legal = legal::results(check, &object, culprit).filter(LegalResults::are_several);
+    let legal = legal_results(check, &object, culprit).filter(LegalResults::are_several);
     if let Some(legal) = legal.as_ref().filter(|_| !is_final && (defined.is_some() || !has_name)) {
         let result = Sentence::about(legal.read, object.result(legal.read));
         defined.get_or_insert(Conclusion::new(AnomalyName::NoValidOrder, legal.read, None, result));
@@ -142,6 +142,18 @@ pub(super) fn add_conclusion(
         example.because[position].text += &conclusion.legal_results();
     }
     example.conclusion = Some(conclusion);
+}
+
+/// The legal results of the failed operation; `None` if none is found within the limits. Without real time, no operation fails
+/// first, so a weaker level lists those of the `culprit` of a named anomaly, or else looks for one.
+fn legal_results(check: &Prepared<'_>, object: &Violated<'_>, culprit: Option<u32>) -> Option<LegalResults> {
+    if check.query.shrink == Shrink::Off || object.indices.is_empty() {
+        return None;
+    }
+    match object.property.id {
+        "linearizable" | "regular" | "safe" => legal::results(check, object),
+        _ => weaker::results(check, object, culprit),
+    }
 }
 
 impl Counterexample {

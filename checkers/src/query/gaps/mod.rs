@@ -21,6 +21,7 @@ mod skew;
 pub(crate) use keyless::unknown_change;
 pub use offsets::OFFSETS;
 
+use super::allowed::Allowed;
 use super::first_reads::overwrites;
 use super::{Prepared, SilentInstance, Surroundings};
 use crate::history::commands::PLAUSIBLE_SKEW_NANOS;
@@ -60,18 +61,6 @@ enum Answer {
 struct Gap {
     from: i64,
     until: i64,
-}
-
-/// The gaps that a check allows for.
-#[derive(Clone, Copy)]
-pub(super) enum Allowed<'s> {
-    All(Option<&'s dyn Surroundings>),
-    /// The caller trusts the clocks, or has allowed for them.
-    AllButSkew(Option<&'s dyn Surroundings>),
-    /// For histories that we have made up, and which therefore lack nothing.
-    Retries,
-    /// For a period of a recording, whose gaps the caller allows for.
-    OldStates,
 }
 
 /// The kinds of gaps in the order in which they are asked.

@@ -150,6 +150,7 @@ fn by_host(case: &Case<'_, '_>, clocks: &HostClocks, keys: &BTreeSet<&Value>, pe
 
     let recording = Recording {
         is_excerpt: whole.is_excerpt || period.since.is_some(),
+        crossing: Arc::clone(&whole.crossing),
         start_deadline: whole.start_deadline.filter(|_| period.since.is_none()),
         losses: whole.losses_of(keys.iter().copied()).filter(|loss| period.is_affected_by(loss)).cloned().collect(),
         ..whole.of_keys(keys.iter().copied())

@@ -13,7 +13,7 @@ use crate::models::Options;
 use crate::models::redis::{Premises, RedisString};
 use crate::models::store::CONTENTS;
 use crate::properties::{Object, linearizability};
-use crate::query::gaps::Allowed;
+use crate::query::allowed::Allowed;
 use crate::query::{Query, by_key, prepare};
 use crate::verdict::Verdict;
 use rayon::prelude::*;

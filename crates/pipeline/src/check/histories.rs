@@ -9,6 +9,7 @@ use super::why::Surroundings;
 use super::workload::Workload;
 use crate::inputs::read::{can_be_read_only_once, read_places};
 use crate::{Context, Data, Done, Inputs};
+use causet_checkers::guesses::Guessing;
 use causet_checkers::history::History;
 use causet_checkers::{Doubt, Query, models, prepare, properties};
 use causet_formats::input;
@@ -237,7 +238,7 @@ impl CheckOptions {
             start_is_known: workload.start_is_known
                 || recorded.is_some()
                 || faults::is_simulated(Path::new(&input.path)),
-            is_partition: false,
+            guessing: Guessing::All,
             // In Jepsen, the lines are the order of the events.
             has_open_order: !is_of_jepsen && !self.is_segment && !context.reading().mapping.states_order(),
         };

@@ -288,7 +288,7 @@ impl CheckOptions {
             model: self.model.as_deref(),
             options,
             start_is_known: source.start_is_known,
-            is_partition: source.is_partition,
+            guessing: source.guessing.clone(),
             shrink: self.shrink,
             fail_fast: self.fail_fast,
             budget: self.budget(session, context),

@@ -4,6 +4,7 @@ use super::why::Surroundings;
 use super::witness::WitnessFile;
 use crate::{Moment, OperationOrder};
 use causet_checkers::Shrink;
+use causet_checkers::guesses::Guessing;
 use causet_checkers::history::{Loss, Period, Value};
 use causet_gate::config::FailOn;
 use causet_platform::external::ModelProgram;
@@ -114,8 +115,8 @@ pub(crate) struct Source<'a> {
     pub model_options: &'a [(String, Value)],
     /// Whether the model's initial state is the one that the input began with.
     pub start_is_known: bool,
-    /// Whether the history has only some of the keys, so that the driver of a cluster tries the guesses about all.
-    pub is_partition: bool,
+    /// In a partition, the driver of the cluster chooses the guesses.
+    pub guessing: Guessing,
     /// Whether nothing says if the lines or the times have the order of its events.
     pub has_open_order: bool,
 }

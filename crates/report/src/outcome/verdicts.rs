@@ -3,7 +3,7 @@
 use super::{Answer, CheckResult, Doubt, LevelAnswer, Reason, Unknown, Violation, fingerprint};
 use causet_checkers::history::Value;
 use causet_checkers::history::commands::SKEW_STEP;
-use causet_checkers::key_verdicts::{Evidence, KeyVerdicts, Keys, Whole, Withheld};
+use causet_checkers::key_verdicts::{KeyVerdicts, KeyedExample, Keys, Whole, Withheld};
 use causet_checkers::verdict::{Cause, CauseKind};
 
 /// Why a verdict is withheld.
@@ -46,7 +46,7 @@ impl Unknown {
     }
 }
 
-impl Evidence for Violation {
+impl KeyedExample for Violation {
     type Cause = Uncertainty;
 
     fn key(&self) -> &Value {

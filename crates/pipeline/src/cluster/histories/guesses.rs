@@ -1,5 +1,6 @@
 //! Runs the rounds that the checkers' rules for guesses need. The rules are those of a check on one machine.
 
+use super::partition::{Plan, TriedStart};
 use super::plan::Planned;
 use super::{Engine, Judged, merged, run};
 use crate::CheckOptions;
@@ -16,7 +17,8 @@ pub(super) fn weigh(engine: &mut dyn Engine, judged: &mut [Judged], request: &Ch
     let (mut owners, mut others) = (Vec::new(), Vec::new());
     for (owner, Judged { planned, .. }) in judged.iter().enumerate().filter(|(_, it)| is_violated(it)) {
         for (at, ambiguity) in planned.ambiguities.iter().enumerate() {
-            let mut other = planned.with_setting(ambiguity.other.option, &ambiguity.other.value);
+            let mut other = planned.clone();
+            other.plan.settings.push((ambiguity.other.option.to_owned(), (&ambiguity.other.value).into()));
             other.ambiguities.remove(at);
             owners.push((owner, ambiguity.clone()));
             others.push(other);
@@ -56,12 +58,10 @@ fn weigh_other_starts(engine: &mut dyn Engine, judged: &mut [Judged], request: &
     // All starts are tried in one round, since a round costs more than a check that is not needed.
     let mut attempts = Vec::new();
     for Judged { planned, proposed_starts, .. } in &open {
-        let Some(option) = &planned.open_start else { continue };
-        attempts.extend(proposed_starts.iter().map(|start| planned.with_setting(option.name, start)));
-
-        let mut separate = planned.clone();
-        separate.plan.has_own_starts = true;
-        attempts.push(separate);
+        let common = proposed_starts.iter().map(|start| TriedStart::Common(start.into()));
+        for start in common.chain([TriedStart::OfEachKey]) {
+            attempts.push(Planned { plan: Plan { start, ..planned.plan.clone() }, ..planned.clone() });
+        }
     }
     let mut tried = judge(engine, &attempts, request)?.into_iter().map(|attempt| attempt.result.verdicts());
 
@@ -81,7 +81,7 @@ struct StartsRound {
 }
 
 impl StartCheck for StartsRound {
-    type Evidence = Violation;
+    type Example = Violation;
 
     fn proposed_starts(&self, _: &Value) -> Vec<Value> {
         self.common.iter().map(|(start, _)| start.clone()).collect()

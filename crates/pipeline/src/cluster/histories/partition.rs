@@ -7,8 +7,9 @@ use crate::check::suggest::renamed;
 use crate::cluster::splits::Shift;
 use crate::cluster::{Task, from_block};
 use crate::{CheckOptions, Context};
+use causet_checkers::guesses::Guessing;
 use causet_checkers::history::{History, Value};
-use causet_checkers::key_verdicts::Evidence;
+use causet_checkers::key_verdicts::KeyedExample;
 use causet_checkers::order::Sort;
 use causet_checkers::{OpenStart, Query, prepare};
 use causet_report::outcome::{CheckResult, InputError, Remark, UnreadField, Violation};
@@ -33,15 +34,22 @@ pub(super) struct Plan {
     pub preamble: rows::Preamble,
     /// Whether deletes return whether they found the key.
     pub deletes_find: bool,
-    /// The model options that a guess sets.
+    /// The model options that state other meanings of results.
     pub settings: Vec<(String, SentValue)>,
-    /// Whether each key may have had an initial value of its own.
-    pub has_own_starts: bool,
+    pub start: TriedStart,
     /// Whether the parts are different files that are ordered by their times.
     pub is_merged: bool,
     /// The names of processes that mean another client in each of the merged files.
     pub shared_processes: BTreeSet<String>,
     pub parts: Vec<Part>,
+}
+
+/// The start from which a round checks all keys.
+#[derive(Clone, Serialize, Deserialize)]
+pub(super) enum TriedStart {
+    Default,
+    Common(SentValue),
+    OfEachKey,
 }
 
 /// A range or a file of a history.
@@ -142,8 +150,11 @@ impl Gathered {
             input: &plan.input,
             known_as: &plan.known_as,
             model_options: &implied,
-            start_is_known: !plan.has_own_starts,
-            is_partition: true,
+            guessing: match &plan.start {
+                TriedStart::Default => Guessing::Nothing,
+                TriedStart::Common(start) => Guessing::CommonStart(start.value()),
+                TriedStart::OfEachKey => Guessing::OwnStarts,
+            },
             program,
             fields: Some(&plan.fields),
             ..Source::default()

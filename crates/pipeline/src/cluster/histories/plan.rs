@@ -4,7 +4,7 @@
 //! deletes, of versions, or of `false` would be inferred, or if it depends on other keys whether a pending write wrote
 //! null. If equal timestamps connect keys, the verdict is only "linearizable per key".
 
-use super::partition::{Part, Plan};
+use super::partition::{Part, Plan, TriedStart};
 use super::rows::{self, Row};
 use super::scatter::{Outline, PartId, Scattered};
 use crate::check::clients::ClientFiles;
@@ -50,16 +50,6 @@ pub(super) struct Planned {
     pub ambiguities: Vec<Ambiguity>,
     /// A read without a result, if it may mean something else than null.
     pub omitted_result: Option<OmittedResult>,
-}
-
-impl Planned {
-    /// The same check with a guess as a model option.
-    pub(super) fn with_setting(&self, option: &str, value: &Value) -> Self {
-        let mut planned = self.clone();
-        planned.plan.settings.push((option.to_owned(), value.into()));
-        planned.open_start.take_if(|open| open.name == option);
-        planned
-    }
 }
 
 /// Refuses the options that need all keys together.
@@ -297,7 +287,7 @@ impl Whole<'_> {
             preamble: rows::Preamble::of(specimens),
             deletes_find: false,
             settings: Vec::new(),
-            has_own_starts: false,
+            start: TriedStart::Default,
             is_merged: self.is_merged,
             shared_processes: self.shared_processes(),
             parts: self.parts(),
