@@ -10,6 +10,7 @@
 //! ```
 
 use crate::history::Value;
+use crate::history::commands::SKEW_STEP;
 use crate::order::Sort;
 use crate::verdict::{Because, Cause, CauseKind, Counterexample, Outcome, Verdict, Witness};
 use std::collections::BTreeSet;
@@ -21,6 +22,9 @@ pub trait KeyedExample: Clone {
 
     /// [`Value::Nil`] if the history has only one object.
     fn key(&self) -> &Value;
+
+    /// Whether it stays in the report although a small skew of the clocks may explain it.
+    fn needs_exact_clocks(&self) -> bool;
 
     /// Begins the argument with something that it takes for granted.
     fn presuppose(&mut self, kind: &'static str, text: &str);
@@ -141,16 +145,29 @@ impl<E: KeyedExample> KeyVerdicts<E> {
 
     /// Keeps what also stands under another reading of the history, and withholds the rest of `what`.
     ///
-    /// If each reading is violated, but on different keys, the history is wrong either way. The counterexamples then stay.
+    /// If each reading is violated, but on different keys, the history is wrong either way. The counterexamples then stay, and say so.
     pub fn agree(&mut self, other: &Self, what: Withheld, cause: E::Cause) {
-        if other.is_violated() && self.is_violated() {
-            let (confirming, own) = (other.violated_keys(), self.violated_keys());
-            let unconfirmed = Vec::from_iter(own.iter().filter(|key| confirming.binary_search(key).is_err()).cloned());
-            if unconfirmed.len() < own.len() {
-                self.withhold(Keys::Only(&unconfirmed), Withheld::Violations, cause);
+        // What skew may explain confirms no more than itself.
+        let is_certain = !self.violations.iter().all(E::needs_exact_clocks);
+        let confirming = other.violations.iter().filter(|example| !is_certain || !example.needs_exact_clocks());
+        let confirming: BTreeSet<&Value> = confirming.map(E::key).collect();
+
+        let Some(first) = confirming.first().filter(|_| self.is_violated()) else {
+            if self.is_violated() || self.holds() && !other.holds() {
+                self.withhold(Keys::All, what, cause);
             }
-        } else if self.is_violated() || self.holds() && !other.holds() {
-            self.withhold(Keys::All, what, cause);
+            return;
+        };
+
+        let own = self.violated_keys();
+        let unconfirmed = Vec::from_iter(own.iter().filter(|key| !confirming.contains(key)).cloned());
+        if unconfirmed.len() < own.len() {
+            self.withhold(Keys::Only(&unconfirmed), Withheld::Violations, cause);
+        } else {
+            self.presuppose(
+                "assumption",
+                &format!("the history has another reading, in which the key {first} is violated instead"),
+            );
         }
     }
 
@@ -196,6 +213,10 @@ impl KeyedExample for Counterexample {
 
     fn key(&self) -> &Value {
         &self.partition
+    }
+
+    fn needs_exact_clocks(&self) -> bool {
+        self.because.iter().any(|step| step.kind == SKEW_STEP)
     }
 
     fn presuppose(&mut self, kind: &'static str, text: &str) {

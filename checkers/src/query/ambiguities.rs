@@ -6,16 +6,16 @@
 //! | `put → false` | the put was refused | it stored its value, and the key was not new |
 //! | `put → 0` every time | an acknowledgment | every put was refused |
 
+use super::allowed::Allowed;
 use super::guesses::{Ambiguity, Guessing, Meaning, StartOption};
 use super::results::may_be_refusal;
 use super::{Prepared, Query, prepare};
 use crate::budget::{Budget, Shrink, Stop};
 use crate::explain::brief;
 use crate::history::{Status, Value};
-use crate::key_verdicts::KeyVerdicts;
 use crate::models::{self, Options, RESULTS};
 use crate::properties::{Decide, PropertyEntry};
-use crate::verdict::{Counterexample, Outcome};
+use crate::verdict::Outcome;
 use crate::vocabulary::operations::is_observation;
 use std::collections::BTreeSet;
 
@@ -33,42 +33,44 @@ pub(super) fn under_both_meanings(
     check: &Prepared<'_>,
     property: &'static PropertyEntry,
     mut outcome: Outcome,
+    allowed: Allowed<'_>,
 ) -> Outcome {
-    if outcome.violated.is_empty() || check.query.guessing != Guessing::All {
+    if !outcome.is_violated() || !property.has_own_search() || check.query.guessing != Guessing::All {
         return outcome;
     }
 
     for ambiguity in Ambiguity::all_in(check) {
         if outcome.is_violated()
-            && let Some(other) = verdicts_under(&ambiguity.other, check, property, &outcome.violated)
+            && let Some(other) = outcome_under(&ambiguity.other, check, property, &outcome.violated, allowed)
         {
-            outcome = outcome.revised(|verdicts| ambiguity.weigh(verdicts, &other));
+            outcome = outcome.revised(|verdicts| ambiguity.weigh(verdicts, &other.verdicts()));
         }
     }
     outcome
 }
 
-/// The verdicts under another meaning, as far as it takes to confirm one of the `violated` keys.
-fn verdicts_under(
+/// The outcome under another meaning, as far as it takes to confirm one of the `violated` keys.
+fn outcome_under(
     meaning: &Meaning,
     check: &Prepared<'_>,
     property: &'static PropertyEntry,
     violated: &[Value],
-) -> Option<KeyVerdicts<Counterexample>> {
+    allowed: Allowed<'_>,
+) -> Option<Outcome> {
     let options = [check.query.options, &[(meaning.option.to_owned(), meaning.value.clone())]].concat();
-    // Explaining the violation may have used up the time, and that must not cost the verdict.
-    let budget = Budget { stop: Stop::new(), ..check.budget_of_guess() };
+    let budget = check.budget_of_guess();
     let query =
         Query { model: Some(check.entry.id), options: &options, shrink: Shrink::Off, budget, ..check.query.clone() };
-    let other = prepare(check.history, &query).ok()?;
 
-    if matches!(property.decide, Decide::EachObject(_)) {
-        let of_violated = other.only(violated).decide(property, &query.budget);
-        if of_violated.is_violated() {
-            return Some(of_violated.verdicts());
-        }
+    // Explaining the violation may have used up the time, and that must not cost the verdict.
+    let unstoppable = Query { budget: Budget { stop: Stop::new(), ..query.budget.clone() }, ..query.clone() };
+    let other = prepare(check.history, &unstoppable).ok()?;
+    if !matches!(property.decide, Decide::EachObject(_)) || violated.len() == other.objects.len() {
+        return other.check_allowing(property.id, allowed).ok();
     }
-    Some(other.decide(property, &query.budget).verdicts())
+
+    let of_violated = other.only(violated).check_allowing(property.id, allowed).ok().filter(Outcome::is_violated);
+    of_violated.or_else(|| prepare(check.history, &query).ok()?.check_allowing(property.id, allowed).ok())
 }
 
 /// What an absent key reads as, if that is only the guess of a reader.
@@ -96,7 +98,7 @@ fn false_of_write(check: &Prepared<'_>) -> Option<Ambiguity> {
     let write = refused.find(|function| matches!(*function, "put" | "write"))?;
     Some(Ambiguity {
         assumed: about_results(models::REFUSED, format!("a `{write}` that returned false was refused")),
-        other: about_results("ignored", "it stored its value, and false only says that the key was not new".to_owned()),
+        other: about_results("ignored", "it stored its value, as where false means \"not new\"".to_owned()),
     })
 }
 

@@ -11,12 +11,13 @@
 //! |---|---|---|---|
 //! | 1. search | runs the method of the property on each key, as Porcupine or Elle would | violated | violated |
 //! | 2. other starts | withholds what an initial value explains: x began as 7 ([`starts`], [`initial`]) | violated, by `get → 2` | violated |
-//! | 3. other meanings | withholds what another meaning of a result explains ([`ambiguities`], [`recorded`]) | violated | violated |
+//! | 3. results | adds what only Redis's batches or the results of changes show, and withholds what rests on a result that the model can't read ([`recorded`], [`left_over`]) | violated | violated |
 //! | 4. gaps | withholds what a gap in the recording explains: the lost span may be a `put 2` ([`gaps`]) | undecided | violated |
-//! | 5. conclude | names each anomaly, and makes its counterexample a proof ([`anomalies`], [`proof`]) | | a stale read |
+//! | 5. conclude | names each anomaly, and makes its counterexample a proof ([`anomalies`], [`proof`](super::proof)) | | a stale read |
+//! | 6. other meanings | repeats all this if a result has a second meaning, and keeps what stands under both ([`ambiguities`]) | undecided | violated |
 //!
 //! [`Prepared::decide`] has the first three steps. If they reach a limit, a stronger or a weaker level may settle the property
-//! ([`lattice`]). Steps 2 to 4 change verdicts only through [`KeyVerdicts`](crate::key_verdicts::KeyVerdicts).
+//! ([`Level`]). A step either searches again, or withholds verdicts through [`KeyVerdicts`](crate::key_verdicts::KeyVerdicts).
 
 use super::allowed::Allowed;
 use super::excerpt::Periods;
@@ -33,8 +34,15 @@ use crate::properties::{self, Decide, Object, PropertyEntry, Subject, invariants
 use crate::verdict::{Outcome, Verdict, Witness};
 use std::collections::BTreeMap;
 
+impl PropertyEntry {
+    /// Whether a model judges its results. Other properties follow from levels, or only count responses.
+    pub(super) fn has_own_search(&self) -> bool {
+        !matches!(self.decide, Decide::Strongest | Decide::Between(..) | Decide::History(_))
+    }
+}
+
 impl Prepared<'_> {
-    /// All five steps.
+    /// All steps.
     pub(super) fn check_allowing(&self, property: &str, allowed: Allowed<'_>) -> Result<Outcome, QueryError> {
         let property = properties::find(property).ok_or_else(|| QueryError::UnknownProperty {
             name: property.into(),
@@ -43,7 +51,8 @@ impl Prepared<'_> {
 
         let outcome = Level::of(self, property).settle();
         let conclude = |outcome| self.conclude(property, digested::unless_incomparable(self, outcome));
-        Ok(gaps::allow_for(self, property, outcome, allowed, conclude))
+        let outcome = gaps::allow_for(self, property, outcome, allowed, conclude);
+        Ok(ambiguities::under_both_meanings(self, property, outcome, allowed))
     }
 
     /// The first four steps, for a check of which only the verdict is wanted.
@@ -54,15 +63,13 @@ impl Prepared<'_> {
     /// The first three steps, without the help of other levels.
     pub(super) fn decide(&self, property: &'static PropertyEntry, budget: &Budget) -> Outcome {
         let outcome = self.judge(property, &*self.model, budget);
-        if matches!(property.decide, Decide::Strongest | Decide::Between(..) | Decide::History(_)) {
+        if !property.has_own_search() {
             return outcome;
         }
 
         let outcome = self.with_other_starts(property, outcome, budget);
         let outcome = self.commands().with_atomic_batches(outcome, budget);
         let outcome = left_over::without_later_aborts(self, property, outcome, budget);
-
-        let outcome = ambiguities::under_both_meanings(self, property, outcome);
         recorded::as_recorded(self, outcome, budget)
     }
 
@@ -90,7 +97,7 @@ impl Prepared<'_> {
         // The counterexamples of these come from the checks of other levels.
         let is_concluded = matches!(property.decide, Decide::Between(..) | Decide::Strongest);
         if !is_concluded && let Verdict::Violated(examples) = &mut outcome.verdict {
-            let (violations, proof) = (examples.len(), Proof::new(self, property));
+            let (violations, proof) = (examples.len(), Proof { check: self, property });
             for example in examples {
                 anomalies::add_conclusion(self, property, example, violations);
                 proof.complete(example);

@@ -8,7 +8,7 @@ use crate::history::{
 };
 use crate::properties::{Object, PropertyEntry, TimeUse, linearizability};
 use crate::verdict::{Cause, Counterexample, Verdict};
-use std::collections::BTreeMap;
+use std::collections::BTreeSet;
 
 const CROSSING: &str = "a change ran across `--since`, and the results may need it to take effect after it had returned; choose \
                         another start";
@@ -23,21 +23,25 @@ pub(super) struct Periods<'c, 'h> {
 impl Periods<'_, '_> {
     /// The verdict on the results of an object within a period. Counterexamples refer to the whole history.
     /// `None` if they may only be due to what came before the period.
-    pub(super) fn within(&self, period: Period) -> Option<Verdict> {
-        let (key, indices) = self.object;
+    fn within(&self, period: Period) -> Option<Verdict> {
+        self.among(&self.object.1, period, self.check.query)
+    }
+
+    /// The same if only the operations at `indices` may reach into the period, and with other limits.
+    pub(super) fn among(&self, indices: &[u32], period: Period, query: &Query<'_>) -> Option<Verdict> {
         let history = self.as_excerpt(excerpt(self.check.history, indices, period)?, period);
-        let mut verdict = self.judge_excerpt(&history)?;
+        let mut verdict = self.judge_excerpt(&history, query)?;
         let Verdict::Violated(found) = &mut verdict else { return Some(verdict) };
 
         // The other levels of a counter need a number for its start.
         let has_old_states = self.check.entry.holds_one_value() || self.check.entry.insertion().is_some();
         let allows_for_start =
             self.check.can_resume() && (self.property.id == linearizability::ENTRY.id || has_old_states);
-        if !allows_for_start || self.inserts_again(indices, &history) {
+        if !allows_for_start || self.inserts_again(period, &history) {
             return None;
         }
         found.truncate(1);
-        found[0].partition = key.clone();
+        found[0].partition = self.object.0.clone();
         renumber(&mut found[0], &history, indices);
         Some(verdict)
     }
@@ -53,26 +57,21 @@ impl Periods<'_, '_> {
         })
     }
 
-    fn judge_excerpt(&self, excerpt: &History) -> Option<Verdict> {
-        let query =
-            Query { model: Some(self.check.entry.id), options: &self.check.options, ..self.check.query.clone() };
+    fn judge_excerpt(&self, excerpt: &History, query: &Query<'_>) -> Option<Verdict> {
+        let query = Query { model: Some(self.check.entry.id), options: &self.check.options, ..query.clone() };
         let part = self.check.again(excerpt, &query).ok()?;
         Some(part.verdict_allowing(self.property, Allowed::OldStates))
     }
 
     /// Whether an excerpt inserts an element that was also inserted before it. Older elements are taken to be different.
-    fn inserts_again(&self, indices: &[u32], excerpt: &History) -> bool {
-        let insertions = |history: &History, indices: &mut dyn Iterator<Item = u32>| {
-            let mut counts: BTreeMap<Value, usize> = BTreeMap::new();
-            indices
-                .filter_map(|index| younger::inserted(self.check, history, index))
-                .for_each(|it| *counts.entry(it).or_default() += 1);
-            counts
-        };
-        let all = insertions(self.check.history, &mut indices.iter().copied());
-        insertions(excerpt, &mut (0..excerpt.len() as u32))
-            .iter()
-            .any(|(element, count)| all.get(element) > Some(count))
+    fn inserts_again(&self, period: Period, excerpt: &History) -> bool {
+        let whole = self.check.history;
+        let inserted = (0..excerpt.len() as u32).filter_map(|index| younger::inserted(self.check, excerpt, index));
+        let inserted: BTreeSet<Value> = inserted.collect();
+        let Some(since) = period.since.filter(|_| !inserted.is_empty()) else { return false };
+
+        let earlier = self.object.1.iter().filter(|&&index| has_ended(whole, index, since));
+        earlier.filter_map(|&index| younger::inserted(self.check, whole, index)).any(|it| inserted.contains(&it))
     }
 
     /// An operation across the start of an excerpt counts as pending, so it explains its value long after it has returned. An
@@ -115,7 +114,7 @@ impl Periods<'_, '_> {
         }
         let returned = builder.finish().with_inferred_processes(|name| is_inferred(history, name));
         let returned = self.as_excerpt(returned, Period::default());
-        matches!(self.judge_excerpt(&returned), Some(Verdict::Holds(_)))
+        matches!(self.judge_excerpt(&returned, self.check.query), Some(Verdict::Holds(_)))
     }
 
     /// The verdict on the results from a time on, if they hold. Operations keep their indices, by which a custom model may know them.

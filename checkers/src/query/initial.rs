@@ -113,14 +113,15 @@ pub(super) fn from_any_start(check: &Prepared<'_>, property: &'static PropertyEn
 
     let Some(open) = OpenStart::of(check).filter(|_| !is_certain) else { return outcome };
     let restart = Restart::new(check, property, &open);
+    let is_violated = !outcome.violated.is_empty();
     let verdicts = match &check.query.guessing {
+        Guessing::All if is_violated => Some(restart.adopt(weigh_starts(&restart, &open.option, &outcome.verdicts()))),
+        Guessing::OwnStarts if is_violated => restart.with_own_starts(&outcome.verdicts()),
+        // Another partition has suggested it.
         Guessing::CommonStart(start) => {
             restart.model(start).map(|model| check.judge(property, &*model, &check.budget_of_guess()).verdicts())
         }
-        _ if outcome.violated.is_empty() => None,
-        Guessing::Nothing => None,
-        Guessing::OwnStarts => restart.with_own_starts(&outcome.verdicts()),
-        Guessing::All => Some(restart.adopt(weigh_starts(&restart, &open.option, &outcome.verdicts()))),
+        Guessing::All | Guessing::OwnStarts | Guessing::Nothing => None,
     };
     match verdicts {
         Some(verdicts) => outcome.with_verdicts(verdicts),
@@ -328,5 +329,23 @@ impl<'c, 'h> Restart<'c, 'h> {
             verdicts.withhold(Keys::Only(&explained), Withheld::Passes, Cause::missing_data(detail));
         }
         verdicts
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use crate::history::History;
+    use crate::{Query, models, prepare};
+
+    #[test]
+    fn a_hint_names_the_documented_default_of_each_model() {
+        let history = History::default();
+        for model in models::all() {
+            let query = Query { model: Some(model.id), ..Query::default() };
+            let Some(open) = OpenStart::of(&prepare(&history, &query).unwrap()) else { continue };
+            let documented = model.options.iter().find(|option| option.name == open.option.name).unwrap();
+            assert_eq!(open.option.default.to_string(), documented.default, "{}", model.id);
+        }
     }
 }

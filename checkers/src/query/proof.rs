@@ -5,10 +5,9 @@
 //! counterexample may not know that state, so it gains the operations that reveal it, or else becomes an excerpt.
 
 use super::allowed::Allowed;
-use super::guesses::{Ambiguity, Guessing};
+use super::guesses::Guessing;
 use super::{Prepared, Query};
 use crate::budget::Shrink;
-use crate::history::Value;
 use crate::order::Sort;
 use crate::properties::linearizability::{SHOWN, core};
 use crate::properties::{PropertyEntry, TimeUse};
@@ -17,18 +16,11 @@ use std::collections::BTreeSet;
 
 /// Completes the counterexamples of one property.
 pub(super) struct Proof<'c, 'h> {
-    check: &'c Prepared<'h>,
-    property: &'static PropertyEntry,
-    /// They state what the check has assumed. A few operations alone may be valid under another meaning.
-    options: Vec<(String, Value)>,
+    pub(super) check: &'c Prepared<'h>,
+    pub(super) property: &'static PropertyEntry,
 }
 
-impl<'c, 'h> Proof<'c, 'h> {
-    pub(super) fn new(check: &'c Prepared<'h>, property: &'static PropertyEntry) -> Self {
-        let assumed = Ambiguity::all_in(check).into_iter().map(|it| (it.assumed.option.to_owned(), it.assumed.value));
-        Self { check, property, options: check.options.iter().cloned().chain(assumed).collect() }
-    }
-
+impl Proof<'_, '_> {
     pub(super) fn complete(&self, example: &mut Counterexample) {
         let mut cited = BTreeSet::new();
         let mut shown = BTreeSet::from_iter(example.operations.iter().copied());
@@ -91,7 +83,7 @@ impl<'c, 'h> Proof<'c, 'h> {
         let budget = self.check.query.budget.for_explanation(Some(super::recheck::STEPS), 0);
         let query = Query {
             model: Some(self.check.entry.id),
-            options: &self.options,
+            options: &self.check.options,
             shrink: Shrink::Off,
             guessing: Guessing::All,
             budget,

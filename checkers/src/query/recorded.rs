@@ -127,11 +127,11 @@ impl Prepared<'_> {
 pub(super) fn as_recorded(check: &Prepared<'_>, outcome: Outcome, budget: &Budget) -> Outcome {
     let Recorded { interpretation, doubts, order_doubts, .. } = &check.recorded;
     if outcome.is_violated() {
-        let unread = interpretation.unread.iter().find(|unread| unread.may_excuse).map(|unread| &unread.question);
+        let unread = interpretation.unread.iter().find(|unread| unread.may_explain).map(|unread| &unread.question);
         if let Some(lenient) = interpretation.lenient.as_ref().filter(|_| unread.is_none()) {
             // What the lenient reading refuses, the stricter one does too.
             let decide = |other: &Prepared<'_>| Some(other.decide(properties::find(outcome.property)?, budget));
-            let other = reading(check, lenient, lenient.values[0], decide).flatten().filter(Outcome::is_violated);
+            let other = under_trial(check, lenient, lenient.values[0], decide).flatten().filter(Outcome::is_violated);
             return other.unwrap_or_else(|| outcome.asking(&lenient.question, Keys::All, Withheld::Violations));
         }
         if let Some(question) = unread.or_else(|| mismatch(check)) {
@@ -158,7 +158,7 @@ pub(super) fn as_recorded(check: &Prepared<'_>, outcome: Outcome, budget: &Budge
 }
 
 /// Asks something of the history under one of the stricter readings.
-pub(super) fn reading<T>(
+pub(super) fn under_trial<T>(
     check: &Prepared<'_>,
     trial: &Trial,
     value: &str,
@@ -187,7 +187,8 @@ fn doubting_tied_keys(check: &Prepared<'_>, outcome: Outcome) -> Outcome {
 /// The outcome under a stricter reading, given one that holds.
 fn tried(check: &Prepared<'_>, trial: &Trial, outcome: Outcome, budget: &Budget) -> Outcome {
     let decide = |stricter: &Prepared<'_>| Some(stricter.decide(properties::find(outcome.property)?, budget));
-    let others: Vec<Outcome> = trial.values.iter().filter_map(|value| reading(check, trial, value, decide)?).collect();
+    let others: Vec<Outcome> =
+        trial.values.iter().filter_map(|value| under_trial(check, trial, value, decide)?).collect();
     let undecided = others.iter().filter(|other| !matches!(other.verdict, Verdict::Violated(_)));
     match undecided.min_by_key(|other| matches!(other.verdict, Verdict::Unknown(_))) {
         // The property is not about such results.

@@ -61,7 +61,7 @@ impl Prepared<'_> {
         if let Some(trial) = &self.recorded.interpretation.trial {
             let mut failures = Vec::new();
             for value in trial.values {
-                match recorded::reading(self, trial, value, |stricter| stricter.linearize_by(method, budget)) {
+                match recorded::under_trial(self, trial, value, |stricter| stricter.linearize_by(method, budget)) {
                     Some(Ok(order)) => return Ok(order),
                     Some(Err(verdict)) => failures.push(verdict),
                     None => {}

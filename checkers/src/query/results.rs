@@ -50,7 +50,7 @@ pub(super) struct Trial {
 pub(super) struct Unread {
     pub(super) question: Question,
     /// Whether it may explain a violation, and whether it may hide one.
-    pub(super) may_excuse: bool,
+    pub(super) may_explain: bool,
     pub(super) may_hide: bool,
 }
 
@@ -149,28 +149,28 @@ impl<'a> Inquiry<'a> {
     /// Doubts any verdict.
     fn doubt(&mut self, example: u32, text: &str) {
         let question = Question::new(self.history, example, text);
-        self.found.unread.push(Unread { question, may_excuse: true, may_hide: true });
+        self.found.unread.push(Unread { question, may_explain: true, may_hide: true });
     }
 
-    fn excuse(&mut self, example: u32, text: &str) {
+    fn doubt_violations(&mut self, example: u32, text: &str) {
         let question = Question::new(self.history, example, text);
-        self.found.unread.push(Unread { question, may_excuse: true, may_hide: false });
+        self.found.unread.push(Unread { question, may_explain: true, may_hide: false });
     }
 
     /// Reads the results of writes or additions. Returns one of them if they stay unchecked.
     fn writes(&mut self, writes: &[u32]) -> Option<u32> {
         let (first, result) = (writes[0], brief(&self.history.operation(writes[0]).output));
-        match reading(self.history, writes, self.entry.id == "map") {
-            Reading::MaybeStored => self.excuse(
+        match kind_of_results(self.history, writes, self.entry.id == "map") {
+            ResultKind::MaybeStored => self.doubt_violations(
                 first,
                 "reads return what writes returned; if that is what they stored, state it with the model option \
                  `results=new`, or set `results=ignored`",
             ),
-            Reading::Stored => {
+            ResultKind::Stored => {
                 self.found.stores_results = true;
                 self.state(RESULTS, "new");
             }
-            Reading::Maybe(values) => {
+            ResultKind::Maybe(values) => {
                 self.found.checks_results = true;
                 match self.entry.id {
                     "map" => self.state(RESULTS, values[0]),
@@ -181,7 +181,7 @@ impl<'a> Inquiry<'a> {
                     ),
                 }
             }
-            Reading::Other if !self.found.is_tolerant && self.may_be_revisions(writes) => {
+            ResultKind::Other if !self.found.is_tolerant && self.may_be_revisions(writes) => {
                 let text = format!(
                     "if {result} is the new version of the key, the history is violated; state it with `--model versioned-kv`, \
                      or set the model option `results=ignored`"
@@ -190,7 +190,7 @@ impl<'a> Inquiry<'a> {
                 self.found.trial =
                     Some(Trial { model: "versioned-kv", option: "versions", values: &["increasing"], question });
             }
-            Reading::Other => return Some(first),
+            ResultKind::Other => return Some(first),
         }
         None
     }
@@ -263,14 +263,14 @@ impl<'a> Inquiry<'a> {
         if error.is_none() && all.clone().all(|(_, op)| is_same(&op.output) || op.output == Value::Bool(false)) {
             return;
         }
-        let may_excuse = !are_ids(all.clone().map(|(_, op)| op));
-        let advice = outcome_advice(all.map(|(_, op)| &op.output)).filter(|_| may_excuse);
+        let may_explain = !are_ids(all.clone().map(|(_, op)| op));
+        let advice = outcome_advice(all.map(|(_, op)| &op.output)).filter(|_| may_explain);
         let text = format!(
             "the model {model} does not check the results of `{name}`. {}; if they do not matter, set {UNCHECKED}",
             advice.unwrap_or_else(|| "A model of your own can".to_owned())
         );
         let question = Question::new(self.history, error.map_or(first, |(index, _)| index), &text);
-        self.found.unread.push(Unread { question, may_excuse, may_hide: true });
+        self.found.unread.push(Unread { question, may_explain, may_hide: true });
     }
 
     fn versions(&mut self) {
@@ -302,7 +302,7 @@ impl<'a> Inquiry<'a> {
         if let Some(example) = survey.from_zero {
             let text = "0 stands for an absent key. If versions begin at 0, give their fields roles and set `first-version = 0` \
                         in [history]";
-            self.excuse(example, text);
+            self.doubt_violations(example, text);
         }
         if let Some(example) = survey.unconfirmed {
             let text = "no read or condition names such a result. If it is the new version, set the model option `versions` to \
@@ -321,7 +321,7 @@ impl<'a> Inquiry<'a> {
             let text = "no operation has a version. If a field has it, such as one that never changes, set `roles.FIELD = \
                         \"version\"` or \"if-version\" in [history]; otherwise set the model option `versions=ignored`";
             let question = Question::new(self.history, example, text);
-            self.found.unread.push(Unread { question, may_excuse: false, may_hide: true });
+            self.found.unread.push(Unread { question, may_explain: false, may_hide: true });
         }
     }
 
@@ -355,7 +355,7 @@ impl<'a> Inquiry<'a> {
                 "no `put-if-absent` returned null. If it returns the value that is there afterwards, or 0 and 1, name it \
                  `load-or-store` or `setnx` in [history.operations]; if it returns the previous value, set {UNCHECKED}"
             );
-            self.excuse(first, &text);
+            self.doubt_violations(first, &text);
         }
     }
 
@@ -374,7 +374,7 @@ impl<'a> Inquiry<'a> {
             let text = "the model map can't tell this value from a result with a flag, from `[old, new]` or from an \
                         acknowledgment; record the values in another form, or write a model of your own (docs/models.md)";
             let question = Question::new(self.history, example, text);
-            self.found.unread.push(Unread { question, may_excuse: true, may_hide: true });
+            self.found.unread.push(Unread { question, may_explain: true, may_hide: true });
         }
     }
 
@@ -392,7 +392,7 @@ impl<'a> Inquiry<'a> {
                 "no `renew` names a token that was granted. If its input is a duration, set `renew = {{ f = \"renew\", \
                  input = [] }}` in [history.operations]; if it is a token, set {UNCHECKED}"
             );
-            self.excuse(first, &text);
+            self.doubt_violations(first, &text);
         }
         if let Some((first, _)) = self.returned("write").next().filter(|_| self.is_open("fencing")) {
             self.try_option(first, "only the current lease may write", ("fencing", &["holder"], "highest"));
@@ -417,7 +417,7 @@ impl<'a> Inquiry<'a> {
             format!("the model {} does not know {what}; use `--model {model}`, or set {UNCHECKED}", self.entry.id);
         let question = Question::new(self.history, example.unwrap_or(0) as u32, &text);
         self.found.trial = None;
-        self.found.unread.insert(0, Unread { question, may_excuse: true, may_hide: true });
+        self.found.unread.insert(0, Unread { question, may_explain: true, may_hide: true });
     }
 }
 
@@ -483,7 +483,7 @@ fn are_ids<'h>(mut ops: impl Iterator<Item = &'h Operation>) -> bool {
 }
 
 /// What the results of writes or additions look like.
-enum Reading {
+enum ResultKind {
     /// The stored values: the calls had none, or each result has the input as a part, and reads return them.
     Stored,
     /// Reads return them, and not the inputs, but they have nothing of the inputs.
@@ -495,16 +495,20 @@ enum Reading {
 }
 
 /// In a map, other functions than that of `writes` store their inputs too.
-fn reading(history: &History, writes: &[u32], is_map: bool) -> Reading {
+fn kind_of_results(history: &History, writes: &[u32], is_map: bool) -> ResultKind {
     let ops = || writes.iter().map(|&index| history.operation(index));
     let first = history.operation(writes[0]);
     let alike = || history.operations().iter().filter(|op| op.function == first.function);
     let mut returned = alike().filter(|op| op.status == Status::Ok);
     if writes.len() > 2 && returned.all(|op| op.output == first.output) {
-        return Reading::Other;
+        return ResultKind::Other;
     }
     if history.functions().get(first.function) == "add" {
-        return if first.output.as_int().is_some() { Reading::Maybe(&["new", "previous"]) } else { Reading::Other };
+        return if first.output.as_int().is_some() {
+            ResultKind::Maybe(&["new", "previous"])
+        } else {
+            ResultKind::Other
+        };
     }
     let changes = history.operations().iter().filter(|op| is_map || op.function == first.function);
     let inputs = values(changes.flat_map(|op| {
@@ -514,7 +518,7 @@ fn reading(history: &History, writes: &[u32], is_map: bool) -> Reading {
     let written = ops().filter(|op| inputs.contains(&(&op.key, &op.output))).count();
     // The first result on each key may be a value from before the recording.
     if 2 * written >= writes.len() {
-        return Reading::Maybe(&["previous"]);
+        return ResultKind::Maybe(&["previous"]);
     }
     let is_read = |op: &&Operation| matches!(history.functions().get(op.function), "read" | "get");
     let seen = values(history.operations().iter().filter(is_read).map(|op| (&op.key, &op.output)));
@@ -526,9 +530,9 @@ fn reading(history: &History, writes: &[u32], is_map: bool) -> Reading {
         _ => false,
     };
     match written {
-        0 if ops().all(|op| op.input.is_nil()) || (are_read && ops().all(has_input)) => Reading::Stored,
-        0 if are_read => Reading::MaybeStored,
-        _ => Reading::Other,
+        0 if ops().all(|op| op.input.is_nil()) || (are_read && ops().all(has_input)) => ResultKind::Stored,
+        0 if are_read => ResultKind::MaybeStored,
+        _ => ResultKind::Other,
     }
 }
 

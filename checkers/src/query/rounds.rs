@@ -26,6 +26,11 @@ pub(crate) const AFTER_VIOLATION: u64 = 1 << 22;
 /// The number of objects that share the memory in the first round; it halves in each later round.
 const AT_ONCE: usize = 16;
 
+/// The steps of a search that hardly goes back.
+pub(super) fn easy_steps(operations: usize) -> u64 {
+    FIRST + FIRST_PER_OPERATION * operations as u64
+}
+
 /// The verdict on each object, in order; with `fail_fast`, up to the first that is violated.
 pub(crate) fn decide_all(
     objects: &[Object],
@@ -90,7 +95,7 @@ impl Round<'_> {
     }
 
     fn steps(&self, object: &Object) -> u64 {
-        let first = FIRST + FIRST_PER_OPERATION * object.1.len() as u64;
+        let first = easy_steps(object.1.len());
         let steps = match self.left {
             left if self.violated => first.max(AFTER_VIOLATION / left as u64),
             1 => u64::MAX,

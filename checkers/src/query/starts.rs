@@ -202,7 +202,10 @@ impl ObjectInUse<'_, '_> {
             (Verdict::Unknown(Cause { kind: CauseKind::Steps, .. }), Some(loss))
                 if brief.steps != self.budget.steps =>
             {
-                Verdict::Unknown(Cause::missing_data(format!("{}, and the start is not recorded either", loss.reason)))
+                Verdict::Unknown(Cause::missing_data(format!(
+                    "{}; the search for a start that explains the results all the same reached its limit",
+                    loss.reason
+                )))
             }
             (verdict, _) => verdict,
         }

@@ -54,6 +54,11 @@ impl FromUnknown {
         Self { searched: erase(UnknownStore(store.clone())), plain: Box::new(store.clone()), is_exact: !store.is_vague }
     }
 
+    /// The model with its usual start.
+    pub(crate) fn plain(&self) -> &dyn Any {
+        self.plain.as_any()
+    }
+
     fn replay(&self, history: &History, order: &[u32], stop: &Stop) -> Result<Replayed, Refused> {
         let (classes, mut table) = self.prepare(history, order, stop)?;
         let mut states = vec![0];

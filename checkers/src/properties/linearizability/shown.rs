@@ -122,6 +122,6 @@ pub(crate) fn lacks_order(
     let problem = Problem::new(history, &window, &classes, &table, Ties::Exact);
     let problem = problem.select(|_, item| Some(Item { must: item.must && is_result(&item.index), ..*item }));
 
-    let budget = budget.for_explanation(Some(super::AUTO_STEPS), 0);
+    let budget = budget.for_explanation(budget.at_most(super::AUTO_STEPS).steps, 0);
     matches!(race::decide(&problem, &mut table, &mut budget.meter(), Engine::Frontier), Ok((Answer::Violated(_), _)))
 }

@@ -10,14 +10,16 @@
 
 use crate::history::{History, Value};
 use crate::intern::HASHER;
-use crate::models::Set;
+use crate::models::{FromUnknown, Set};
 use foldhash::fast::FixedState;
 use hashbrown::HashMap;
 use std::any::Any;
 
 /// The operations of each independent part, in order of first appearance; `None` if the object cannot be split.
 pub(crate) fn parts(model: &dyn Any, history: &History, indices: &[u32]) -> Option<Vec<Vec<u32>>> {
-    let set = model.downcast_ref::<Set>()?;
+    // Each value starts independently of the others, also if that start is unknown.
+    let plain = model.downcast_ref::<FromUnknown>().map_or(model, FromUnknown::plain);
+    let set = plain.downcast_ref::<Set>()?;
     let single = |name: &str| matches!(name, "add" | "contains") || (name == "remove" && !set.grow_only);
     let known: Vec<bool> = history.functions().iter().map(single).collect();
     let mut places: HashMap<&Value, usize, FixedState> = HashMap::with_hasher(HASHER);

@@ -37,7 +37,7 @@ impl GapKind for EarlierOperations {
 
     fn ask(&self, case: &Case<'_, '_>) -> Answer {
         let Case { check, property, example, .. } = *case;
-        let is_derived = matches!(property.decide, Decide::History(_) | Decide::Between(..) | Decide::Strongest);
+        let is_derived = !property.has_own_search();
         let is_invariant = example.engine == invariants::ENGINE && check.entry.insertion().is_none();
         // The isolation engine lets a read end anywhere among the old elements of a list.
         let allows_old_lists = example.engine == isolation::ENGINE && check.entry.id == "list-append";

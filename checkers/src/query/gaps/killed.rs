@@ -1,4 +1,5 @@
-//! An instance that is killed loses its last batch of spans. Nothing shows that but its silence, and a value that nobody wrote.
+//! An instance that is killed loses its last batch of spans. Nothing shows that but its silence, and a value that nobody wrote
+//! or an element that nobody removed.
 
 use super::{Answer, Case, Gap, GapKind, SilentInstance, Surroundings, recorded_times};
 use crate::history::{Status, Value};
@@ -6,7 +7,7 @@ use crate::models::Access;
 use crate::order::Sort;
 use crate::query::Prepared;
 use std::cell::{OnceCell, RefCell};
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 use std::rc::Rc;
 
 pub(super) struct KilledWriter<'s> {
@@ -15,11 +16,13 @@ pub(super) struct KilledWriter<'s> {
     writers: OnceCell<Vec<SilentInstance>>,
     /// By key.
     unwritten: RefCell<BTreeMap<Value, Rc<Unwritten>>>,
+    /// Each element that left a queue, with the key of that queue.
+    removed: OnceCell<BTreeSet<Placed>>,
 }
 
 impl<'s> KilledWriter<'s> {
     pub(super) fn new(surroundings: &'s dyn Surroundings) -> Self {
-        Self { surroundings, writers: OnceCell::new(), unwritten: RefCell::default() }
+        Self { surroundings, writers: OnceCell::new(), unwritten: RefCell::default(), removed: OnceCell::new() }
     }
 
     /// The first writer whose silence explains a counterexample, with the gap that it leaves.
@@ -45,8 +48,34 @@ impl<'s> KilledWriter<'s> {
             return Some((writer, Gap { from: writer.since, until: writer.until }));
         }
 
+        if let Some(inserted) = self.vanished_insertion(case)
+            && let Some(writer) = writers.iter().find(|writer| inserted <= writer.until && overlaps(writer, case))
+        {
+            return Some((writer, case.own_gap()));
+        }
+
         // A writer explains only what was read after it fell silent, so the first one explains most.
         self.needs_lost_write(case, first.since).then(|| (first, case.own_gap()))
+    }
+
+    /// The earliest call at which a counterexample inserts an element into a queue, if no recorded operation removes it.
+    fn vanished_insertion(&self, case: &Case<'_, '_>) -> Option<i64> {
+        let Case { check, example, .. } = *case;
+        if !check.is_queue() {
+            return None;
+        }
+
+        let moved = |&index: &u32| Some((check.model.moved(check.history, index)?, index));
+        let removed = self.removed.get_or_init(|| {
+            let all = (0..check.history.len() as u32).filter_map(|index| moved(&index));
+            let removals = all.filter(|((_, is_inserted), _)| !is_inserted);
+            removals.map(|((element, _), index)| (check.history.operation(index).key.clone(), element)).collect()
+        });
+        let shown = example.operations.iter().filter_map(moved);
+        let vanished = shown.filter(|((element, is_inserted), _)| {
+            *is_inserted && !removed.contains(&(example.partition.clone(), element.clone()))
+        });
+        vanished.map(|(_, index)| recorded_times(check.history, index).0).min()
     }
 
     /// Whether a counterexample may rest on a value that nobody wrote, and that was first read after a time.

@@ -1,13 +1,16 @@
 //! Checks an object before and after a gap that has explained one of its violations. After each gap, it starts in an unknown state.
 //!
 //! The next violation is usually near, so it is sought in ever longer windows. Otherwise, each gap would cost a check of all that
-//! follows it.
+//! follows it. A known loss explains every later violation of an object that remembers its changes, so it ends a window.
 
-use super::{Explanation, Gap, Gaps, KeptExample};
-use crate::history::{OPEN, Period, Status, Value};
+use super::{Explanation, Gap, Gaps, KeptExample, is_memoryless};
+use crate::budget::Shrink;
+use crate::history::{Loss, OPEN, Period, Status, Value};
 use crate::order::Sort;
 use crate::properties::linearizability;
+use crate::query::Query;
 use crate::query::excerpt::Periods;
+use crate::query::rounds::easy_steps;
 use crate::verdict::{Counterexample, Verdict};
 
 /// Each gap that explains a violation costs another check of the key. After so many in one direction, the key stays unknown.
@@ -46,8 +49,11 @@ pub(super) fn unexplained(gaps: &Gaps<'_, '_>, key: &Value, first: Explanation) 
 
 /// When an operation ran, as it was recorded.
 struct Interval {
+    index: u32,
     call: i64,
     ret: i64,
+    /// The latest return of all intervals up to this one.
+    latest_return: i64,
     is_completed_change: bool,
 }
 
@@ -56,6 +62,8 @@ struct Rest<'r, 'h> {
     periods: Periods<'r, 'h>,
     /// In the order of their calls.
     intervals: Vec<Interval>,
+    /// Those that end a window, in the order in which they begin.
+    losses: Vec<&'r Loss>,
     steps_back: usize,
     undecided: usize,
     is_cut_short: bool,
@@ -72,18 +80,25 @@ impl<'r, 'h> Rest<'r, 'h> {
             let (call, ret) = history.time_ns(index as usize)?;
             let is_completed_change =
                 history.operation(index).status == Status::Ok && model.only_reads(history, index) == Ok(false);
-            Some(Interval { call, ret, is_completed_change })
+            Some(Interval { index, call, ret, latest_return: ret, is_completed_change })
         };
         let mut intervals = Vec::from_iter(periods.object.1.iter().filter_map(interval));
         intervals.order_by_number(|interval| interval.call);
+        for at in 1..intervals.len() {
+            intervals[at].latest_return = intervals[at].ret.max(intervals[at - 1].latest_return);
+        }
+
+        let mut losses = Vec::from_iter(history.recording().losses_of([&periods.object.0]));
+        losses.retain(|loss| !loss.is_silence && !is_memoryless(gaps.check, gaps.property));
+        losses.order_by_number(|loss| loss.from);
 
         let (steps_back, undecided, is_cut_short, kept, has_dropped) = Default::default();
-        Self { gaps, periods, intervals, steps_back, undecided, is_cut_short, kept, has_dropped }
+        Self { gaps, periods, intervals, losses, steps_back, undecided, is_cut_short, kept, has_dropped }
     }
 
     /// A violation that was complete before a time. A counterexample need not be the one that ends first.
     fn before(&mut self, since: Option<i64>, mut until: i64) -> Option<Counterexample> {
-        let returns = self.intervals.iter().map(|interval| interval.ret);
+        let returns = self.reaching(Period { since, until: Some(until) }).iter().map(|interval| interval.ret);
         let first_return = returns.filter(|ret| since.is_none_or(|since| *ret >= since)).min()?;
 
         while until > first_return {
@@ -104,18 +119,25 @@ impl<'r, 'h> Rest<'r, 'h> {
     /// A violation that begins after a time.
     fn after(&mut self, time: i64) -> Option<Counterexample> {
         let mut since = time.checked_add(1)?;
-        for _ in 0..MAX_RESUMPTIONS {
+        let mut resumptions = 0;
+        while resumptions < MAX_RESUMPTIONS {
             // One step passes all gaps before the key's next operation.
-            since = self.intervals.iter().find(|interval| (since..OPEN).contains(&interval.ret))?.call.max(since);
+            let mut later = self.reaching(Period { since: Some(since), until: None }).iter();
+            since = later.find(|interval| (since..OPEN).contains(&interval.ret))?.call.max(since);
 
             // A write across the start counts as pending, so it explains its value long after it has returned.
             let pause = Some(self.next_pause_in_writes(since)).filter(|pause| *pause > since);
+            let loss = self.losses.get(self.losses.partition_point(|loss| loss.from < since)).copied();
 
-            let gap = match self.first_violation_since(since) {
-                Some(Ok(example)) => return Some(example),
-                Some(Err(gap)) => gap,
-                None => {
-                    since = pause?;
+            let gap = match (self.first_violation_in(since, loss.map(|loss| loss.from)), loss) {
+                (Some(Ok(example)), _) => return Some(example),
+                (Some(Err(gap)), _) => gap,
+                (None, Some(loss)) => {
+                    since = loss.until.checked_add(1)?;
+                    continue;
+                }
+                (None, None) => {
+                    (since, resumptions) = (pause?, resumptions + 1);
                     continue;
                 }
             };
@@ -123,18 +145,21 @@ impl<'r, 'h> Rest<'r, 'h> {
                 return Some(between);
             }
             since = pause.filter(|pause| *pause < gap.from).or(gap.until.max(since).checked_add(1))?;
+            resumptions += 1;
         }
         self.is_cut_short = true;
         None
     }
 
-    /// Like [`Self::violation_in`] for all that follows a time.
-    fn first_violation_since(&mut self, since: i64) -> Option<Result<Counterexample, Gap>> {
+    /// Like [`Self::violation_in`], in ever longer windows from `since` up to `end`.
+    fn first_violation_in(&mut self, since: i64, end: Option<i64>) -> Option<Result<Counterexample, Gap>> {
         let first = self.intervals.partition_point(|interval| interval.call < since);
         let mut window = FIRST_WINDOW;
         loop {
             let until = self.intervals.get(first + window).map(|interval| interval.call);
-            let found = self.violation_in(Period { since: Some(since), until });
+            let until = until.filter(|until| end.is_none_or(|end| *until < end));
+
+            let found = self.violation_in(Period { since: Some(since), until: until.or(end) });
             if found.is_some() || until.is_none() {
                 return found;
             }
@@ -144,14 +169,47 @@ impl<'r, 'h> Rest<'r, 'h> {
 
     /// A violation among the results within a period, or the gap that explains it; `None` if they show no violation.
     fn violation_in(&mut self, period: Period) -> Option<Result<Counterexample, Gap>> {
-        if self.undecided == MAX_UNDECIDED {
+        // Most counterexamples are explained again, so only one that stands is worth minimizing.
+        let shrink = self.gaps.check.query.shrink;
+        let mut found = self.ask(period, Shrink::Off)?;
+        let is_dropped =
+            found.as_ref().is_err_and(|explanation| explanation.kept.is_none() && !explanation.is_undecided());
+        if !is_dropped && shrink != Shrink::Off {
+            found = self.ask(period, shrink).unwrap_or(found);
+        }
+        Some(found.map_err(|explanation| self.note(explanation)))
+    }
+
+    /// Checks a period, and asks the gaps about its counterexample.
+    fn ask(&mut self, period: Period, shrink: Shrink) -> Option<Result<Counterexample, Explanation>> {
+        if self.undecided >= MAX_UNDECIDED {
             return None;
         }
 
-        let Verdict::Violated(mut found) = self.periods.within(period)? else { return None };
+        let mut indices = Vec::from_iter(self.reaching(period).iter().map(|interval| interval.index));
+        indices.sort_unstable();
+        let given = self.gaps.check.query;
+        let query = Query { shrink, budget: given.budget.at_most(easy_steps(indices.len())), ..given.clone() };
 
-        // The gaps see the whole history, in which an operation across an end of the period has its own end.
-        Some(self.gaps.ask_all(found.swap_remove(0), period).map_err(|explanation| self.note(explanation)))
+        match self.periods.among(&indices, period, &query)? {
+            // The gaps see the whole history, in which an operation across an end of the period has its own end.
+            Verdict::Violated(mut found) => Some(self.gaps.ask_all(found.swap_remove(0), period)),
+            verdict => {
+                self.undecided += usize::from(verdict.limit().is_some());
+                self.is_cut_short |= verdict.limit().is_some();
+                None
+            }
+        }
+    }
+
+    /// All operations that may reach into a period, whatever the clocks are, and some that do not.
+    fn reaching(&self, period: Period) -> &[Interval] {
+        let skew = self.gaps.check.history.skew();
+        let since = period.since.map_or(i64::MIN, |since| since.saturating_sub(skew));
+        let until = period.until.map_or(OPEN, |until| until.saturating_add(skew));
+
+        let later = &self.intervals[self.intervals.partition_point(|interval| interval.latest_return < since)..];
+        &later[..later.partition_point(|interval| interval.call <= until)]
     }
 
     fn note(&mut self, explanation: Explanation) -> Gap {
@@ -170,7 +228,8 @@ impl<'r, 'h> Rest<'r, 'h> {
     fn next_pause_in_writes(&self, since: i64) -> i64 {
         let skew = self.gaps.check.history.skew();
         let mut pause = since;
-        for change in self.intervals.iter().filter(|interval| interval.is_completed_change) {
+        let later = self.reaching(Period { since: Some(since), until: None });
+        for change in later.iter().filter(|interval| interval.is_completed_change) {
             if change.call >= pause {
                 break;
             }

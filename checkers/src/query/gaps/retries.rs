@@ -8,8 +8,8 @@ use crate::budget::{Budget, Shrink};
 use crate::history::commands::{EXISTS, UNKNOWN_WRITE, is_command, is_cumulative};
 use crate::history::{History, Period, Placement, Value};
 use crate::models::redis::{RedisKeys, RedisString, Retries, Retrying};
+use crate::properties::Subject;
 use crate::properties::linearizability::{self, TIED_KEYS};
-use crate::properties::{Decide, Subject};
 use crate::query::redis::ATOMIC;
 use crate::verdict::{Counterexample, Verdict};
 use std::cell::OnceCell;
@@ -79,8 +79,7 @@ impl RetriedWrites {
     /// The keys whose commands may explain a counterexample; `None` if these are not only commands that a client may retry.
     fn keys_of(&self, case: &Case<'_, '_>) -> Option<RedisKeys> {
         let Case { check, example, .. } = *case;
-        let is_derived = matches!(case.property.decide, Decide::Strongest | Decide::Between(..) | Decide::History(_));
-        if !check.checks_commands() || is_derived {
+        if !check.checks_commands() || !case.property.has_own_search() {
             return None;
         }
         let premises = check.commands().premises();

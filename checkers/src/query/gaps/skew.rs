@@ -9,7 +9,7 @@ use crate::budget::{Budget, Shrink};
 use crate::history::commands::{PLAUSIBLE_SKEW_NANOS, SKEW_STEP, SKEW_SUSPECTED};
 use crate::history::{Completion, History, HistoryBuilder, OPEN, Period, Placement, Recording, Value};
 use crate::properties::TimeUse;
-use crate::query::rounds::AFTER_VIOLATION;
+use crate::query::rounds::{AFTER_VIOLATION, easy_steps};
 use crate::query::{Query, Surroundings};
 use crate::verdict::{CauseKind, Verdict};
 use std::cell::OnceCell;
@@ -74,8 +74,7 @@ impl GapKind for SkewedClocks<'_> {
         }
 
         let is_memoryless = is_memoryless(check, case.property);
-        let is_command = history.is_cache_key(&example.partition);
-        if is_memoryless && is_command && is_outdated_read(case, PLAUSIBLE_SKEW_NANOS) {
+        if is_memoryless && is_outdated_read(case, PLAUSIBLE_SKEW_NANOS) {
             return Answer::Remains(example.clone());
         }
 
@@ -161,8 +160,13 @@ fn by_host(case: &Case<'_, '_>, clocks: &HostClocks, keys: &BTreeSet<&Value>, pe
 /// The verdict on a copy of some operations, after the other gaps.
 fn verdict(case: &Case<'_, '_>, history: &History) -> Option<Verdict> {
     let given = case.check.query;
-    let budget = Budget { steps: given.budget.steps.or(Some(AFTER_VIOLATION)), ..given.budget.clone() };
-    let query = Query { model: Some(case.check.entry.id), shrink: Shrink::Auto, budget, ..given.clone() };
+    // Under 100 ms of skew, a busy object has too many orders to try. Only the fast methods are likely to find a violation there.
+    let steps = if history.has_commands() { AFTER_VIOLATION } else { easy_steps(history.len()) };
+    let budget = Budget { steps: given.budget.steps.or(Some(steps)), ..given.budget.clone() };
+    // The other gaps are asked about the counterexample, and explain less if it is small.
+    let has_gaps = history.has_commands() || !history.recording().losses.is_empty();
+    let shrink = if has_gaps { Shrink::Auto } else { Shrink::Off };
+    let query = Query { model: Some(case.check.entry.id), shrink, budget, ..given.clone() };
 
     let check = case.check.again(history, &query).ok()?;
     Some(check.verdict_allowing(case.property, Allowed::AllButSkew(None)))

@@ -205,9 +205,8 @@ impl Header {
         if let Some(only_day) = &self.only_day
             && (is_iso(cell) || LocalDate::parse(cell).is_some())
         {
-            let date = local_date(cell).filter(|date| date.is_same_day(only_day));
-            let date = date.and_then(|date| date.resolved(Some(DateStyle::DayFirst))).ok_or(ANOTHER_DAY)?;
-            return Ok(Cell::Other(Value::str(&date.to_string())));
+            let date = local_date(cell).filter(|date| date.is_same_day(only_day)).ok_or(ANOTHER_DAY)?;
+            return Ok(Cell::Other(Value::str(&date.since_midnight().to_string())));
         }
         if is_iso(cell) {
             return Ok(Cell::Text(cell));

@@ -90,6 +90,11 @@ impl LocalDate {
         (self.day_first, self.month_first) == (other.day_first, other.month_first)
     }
 
+    /// Its time on the first day of Unix time, so that no guessed date reaches a report or a converted file.
+    pub(crate) fn since_midnight(&self) -> DateTime {
+        Date::constant(1970, 1, 1).to_datetime(self.time)
+    }
+
     /// `None` if the date is ambiguous, or contradicts the style of its table.
     pub(crate) fn resolved(&self, style: Option<DateStyle>) -> Option<DateTime> {
         let date = match style.or(self.style()) {

@@ -53,6 +53,10 @@ impl KeyedExample for Violation {
         self.partition.as_deref().unwrap_or(&Value::Nil)
     }
 
+    fn needs_exact_clocks(&self) -> bool {
+        self.suspects_skew()
+    }
+
     fn presuppose(&mut self, kind: &'static str, text: &str) {
         let from = self.failed_at.or(self.operations.first().map(|first| first.index)).unwrap_or(0);
         self.because.insert(0, Reason { kind: kind.to_owned(), from, to: None, text: text.to_owned() });

@@ -5,7 +5,7 @@ use super::{Alternative, Reading, Source, holds_or_may_hold};
 use causet_checkers::Doubt;
 use causet_checkers::history::{History, Status, Value};
 use causet_checkers::order::NameGroups;
-use causet_report::outcome::Answer;
+use causet_report::outcome::{Answer, CheckResult};
 use std::collections::{BTreeMap, BTreeSet};
 
 pub(super) struct Separate;
@@ -20,7 +20,7 @@ impl Reading for Separate {
         let groups = sharing_services(history);
         let group = |index: usize| Some(groups.of(service(history, index)?));
 
-        // The first group to use a key keeps its name, so that the verdicts on the other keys can be compared.
+        // The first group to use a key keeps it, and the others get their own.
         let mut owners: BTreeMap<Value, &str> = BTreeMap::new();
         let mut recording = history.recording().clone();
         let mut is_different = false;
@@ -38,6 +38,14 @@ impl Reading for Separate {
             (operation.key, is_different) = (own, true);
         });
         is_different.then(|| separate.recorded(recording).into())
+    }
+
+    fn restore_keys(&self, result: &mut CheckResult) {
+        for key in result.counterexamples.iter_mut().filter_map(|example| example.partition.as_mut()) {
+            if let Some((plain, _service)) = key.as_pair() {
+                *key = plain.clone().into();
+            }
+        }
     }
 
     fn hint(&self, _: Answer, other: Answer) -> String {

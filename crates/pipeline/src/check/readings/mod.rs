@@ -16,7 +16,7 @@ use causet_checkers::history::History;
 use causet_checkers::key_verdicts::{Keys, Withheld};
 use causet_report::outcome::{Answer, CheckResult, Report, Uncertainty};
 
-const READINGS: [&dyn Reading; 4] = [&numerals::Numbers, &pairs::Keys, &databases::Separate, &times::ByTime];
+const READINGS: [&dyn Reading; 4] = [&numerals::Numbers, &pairs::KeyAndValue, &databases::Separate, &times::ByTime];
 
 /// Another way to understand a history.
 trait Reading {
@@ -30,6 +30,9 @@ trait Reading {
 
     /// `None` if the history has only one reading of this kind.
     fn alternative(&self, history: &History, source: &Source<'_>) -> Option<Alternative>;
+
+    /// Gives the keys in a result on the alternative the names that they have in the history.
+    fn restore_keys(&self, _: &mut CheckResult) {}
 
     /// Gives each reading with its verdict.
     fn hint(&self, own: Answer, other: Answer) -> String;
@@ -96,6 +99,7 @@ fn agree(results: &mut [CheckResult], others: &[CheckResult], reading: &dyn Read
         let mut same = others.iter().filter(|other| other.property == result.property && other.answer != Answer::Empty);
         let other = same.next().cloned().map(|mut first| {
             same.for_each(|part| first.merge(part.clone()));
+            reading.restore_keys(&mut first);
             first
         });
 

@@ -6,9 +6,9 @@ use causet_checkers::Doubt;
 use causet_checkers::history::{History, Operation, Value};
 use causet_report::outcome::Answer;
 
-pub(super) struct Keys;
+pub(super) struct KeyAndValue;
 
-impl Reading for Keys {
+impl Reading for KeyAndValue {
     fn doubt(&self) -> Doubt {
         Doubt::KeysInPairs
     }

@@ -7,7 +7,7 @@
 use crate::calls::{Call, Family};
 use crate::causal::before::SpanTimes;
 use crate::store::{ClockId, SpanStore, StoredSpan, Sym};
-use petgraph::unionfind::UnionFind;
+use causet_checkers::order::component_roots;
 use std::collections::BTreeMap;
 
 /// How much more may have to be added to one process's times than to another's, at most, in nanoseconds.
@@ -87,14 +87,19 @@ impl ClockOffsets {
         self.along(self.bounds.iter().map(|(&(from, to), &bound)| (to, from, bound)), span, others)
     }
 
-    /// For each span, a number that it shares with all whose clocks a chain of calls connects with its own; `None` without calls.
+    /// For each span, a number that it shares with all whose clocks the calls bound against its own, in both directions. `None` if
+    /// there are no such calls, or if they contradict each other.
     #[doc(hidden)]
-    pub fn groups(&self, spans: &[StoredSpan<'_>]) -> Vec<Option<usize>> {
-        let mut groups = UnionFind::new(self.processes.len());
-        for &(from, to) in self.bounds.keys() {
-            groups.union(from, to);
-        }
-        spans.iter().map(|span| Some(groups.find_mut(*self.processes.get(&self.clock(*span))?))).collect()
+    pub fn groups(&self, spans: &[StoredSpan<'_>]) -> Vec<Option<u32>> {
+        let edges = self.bounds.keys().map(|&(from, to)| (from as u32, to as u32));
+        let roots = component_roots(self.processes.len(), edges);
+
+        let mut is_consistent = BTreeMap::new();
+        let group = |span: &StoredSpan<'_>| {
+            let root = roots[*self.processes.get(&self.clock(*span))?];
+            is_consistent.entry(root).or_insert_with(|| self.from(*span, &[]).is_ok()).then_some(root)
+        };
+        spans.iter().map(group).collect()
     }
 
     /// The shortest paths from the clock of a span (R. Bellman 1958).
