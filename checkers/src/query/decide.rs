@@ -60,6 +60,14 @@ impl Prepared<'_> {
         gaps::allow_for(self, property, Level::of(self, property).settle(), allowed, |outcome| outcome).verdict
     }
 
+    /// The same for a part of a history that has a small budget. Linearizability then asks no weaker level, which has its own.
+    pub(super) fn brief_verdict(&self, property: &'static PropertyEntry, allowed: Allowed<'_>) -> Verdict {
+        if property.id != linearizability::ENTRY.id {
+            return self.verdict_allowing(property, allowed);
+        }
+        gaps::allow_for(self, property, self.decide(property, &self.query.budget), allowed, |outcome| outcome).verdict
+    }
+
     /// The first three steps, without the help of other levels.
     pub(super) fn decide(&self, property: &'static PropertyEntry, budget: &Budget) -> Outcome {
         let outcome = self.judge(property, &*self.model, budget);

@@ -60,7 +60,7 @@ impl Periods<'_, '_> {
     fn judge_excerpt(&self, excerpt: &History, query: &Query<'_>) -> Option<Verdict> {
         let query = Query { model: Some(self.check.entry.id), options: &self.check.options, ..query.clone() };
         let part = self.check.again(excerpt, &query).ok()?;
-        Some(part.verdict_allowing(self.property, Allowed::OldStates))
+        Some(part.brief_verdict(self.property, Allowed::OldStates))
     }
 
     /// Whether an excerpt inserts an element that was also inserted before it. Older elements are taken to be different.

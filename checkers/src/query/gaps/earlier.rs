@@ -62,6 +62,8 @@ fn without_old_results(case: &Case<'_, '_>) -> Option<Verdict> {
     let may_lag = property.time == TimeUse::None || !matches!(property.decide, Decide::Transactions(_));
     let searches_states = level_of(property).is_some();
     let has_one_start = check.has_single_values() || check.has_transactions();
+    // Only the isolation engine infers a start for each row. For other methods, all rows begin with the same value.
+    let has_common_start = check.has_transactions() && !case.outcome.engines.contains_key(isolation::ENGINE);
 
     let (mut objects, mut forgotten) = (Vec::new(), Vec::new());
     let mut models: BTreeMap<Value, Arc<dyn AnyModel>> = BTreeMap::new();
@@ -73,7 +75,8 @@ fn without_old_results(case: &Case<'_, '_>) -> Option<Verdict> {
         }
 
         let old = OldResults::of(check, object);
-        if old.kinds_in_one_place > 1 || old.is_opaque || !has_one_start && !old.operations.is_empty() {
+        let kinds = if has_common_start { old.kinds } else { old.kinds_in_one_place };
+        if kinds > 1 || old.is_opaque || !has_one_start && !old.operations.is_empty() {
             forgotten.extend(old.operations.into_iter().filter(|_| may_lag));
             if searches_states {
                 models.insert(object.0.clone(), Arc::new(check.unknown_model(&*check.model, object)));
@@ -96,6 +99,8 @@ struct OldResults {
     operations: Vec<u32>,
     /// The most old states that one place may have had.
     kinds_in_one_place: usize,
+    /// The old states of all places.
+    kinds: usize,
     /// Whether some results do not show which state they saw.
     is_opaque: bool,
 }
@@ -140,6 +145,7 @@ impl OldResults {
             }
             found.operations.extend(accesses.iter().any(|it| matches!(it, Access::Members(_))).then_some(index));
         }
+        found.kinds = BTreeSet::from_iter(seen.values().flatten()).len();
         found.kinds_in_one_place = seen.values().map(BTreeSet::len).max().unwrap_or(0);
         found
     }

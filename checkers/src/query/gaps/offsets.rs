@@ -13,6 +13,7 @@ pub const OFFSETS: &str = "it is violated by the recorded times, but not for all
 
 /// Each clock that serves as the reference costs another check. Any of them is right; a near one only decides more.
 const MAX_REFERENCES: usize = 4;
+const MAX_OFFERED: usize = 16;
 
 pub(super) struct ProvenOffsets<'s> {
     surroundings: &'s dyn Surroundings,
@@ -57,7 +58,10 @@ impl GapKind for ProvenOffsets<'_> {
         let mut checked = self.checked.borrow_mut();
         let mut answer = Answer::DoesNotApply;
         let references = example.failed_at.iter().chain(&example.operations);
-        for corrections in references.filter_map(|&index| self.surroundings.corrections(check.history, index)) {
+        // Each reference costs a pass over the history, so a long counterexample offers only its first operations.
+        for corrections in
+            references.take(MAX_OFFERED).filter_map(|&index| self.surroundings.corrections(check.history, index))
+        {
             if checked.len() < MAX_REFERENCES && checked.iter().all(|known| known.corrections != corrections) {
                 checked.extend(self.verdict(case, &corrections).map(|verdict| Corrected { corrections, verdict }));
             }

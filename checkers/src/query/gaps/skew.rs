@@ -169,5 +169,5 @@ fn verdict(case: &Case<'_, '_>, history: &History) -> Option<Verdict> {
     let query = Query { model: Some(case.check.entry.id), shrink, budget, ..given.clone() };
 
     let check = case.check.again(history, &query).ok()?;
-    Some(check.verdict_allowing(case.property, Allowed::AllButSkew(None)))
+    Some(check.brief_verdict(case.property, Allowed::AllButSkew(None)))
 }
