@@ -66,7 +66,7 @@ doubts! {
         answer: "record strings as JSON text, with their quotes, and numbers as native attributes";
     KeysInPairs = "keys-in-pairs",
         "Most values are pairs such as [1 5], which may be a key and a value, but some event has none.",
-        answer: "`--key tuple` or `--key none` (`key` in a [[check]]) says which is right";
+        answer: "`--key tuple` or `--key none` (`key` in a [[check]]) says which is right; with `tuple`, `--lenient` skips the events without a pair";
     UnnamedDatabase = "unnamed-database",
         "Several services use a key of Redis without naming their database, which may be one or several.",
         answer: "record `db.namespace`; the rule set `database-replicated` says that they share one";

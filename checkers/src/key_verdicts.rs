@@ -153,8 +153,13 @@ impl<E: KeyedExample> KeyVerdicts<E> {
         let confirming: BTreeSet<&Value> = confirming.map(E::key).collect();
 
         let Some(first) = confirming.first().filter(|_| self.is_violated()) else {
-            if self.is_violated() || self.holds() && !other.holds() {
+            let was_violated = self.is_violated();
+            if was_violated || self.holds() && !other.holds() {
                 self.withhold(Keys::All, what, cause);
+            }
+            // It is violated under both readings if the clocks are exact, which a report must not forget.
+            if was_violated {
+                self.violations.extend_from_slice(&other.violations);
             }
             return;
         };

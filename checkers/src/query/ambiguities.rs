@@ -22,7 +22,7 @@ use std::collections::BTreeSet;
 impl Ambiguity {
     /// Those that neither the history nor the query settles.
     pub fn all_in(check: &Prepared<'_>) -> Vec<Self> {
-        let has_open_results = check.entry.has_option(RESULTS.name) && !states_results(check);
+        let has_open_results = check.custom.is_none() && !states_results(check);
         let about_results = has_open_results.then(|| false_of_write(check).or_else(|| constant_result(check)));
         absent_value(check).into_iter().chain(about_results.flatten()).collect()
     }
@@ -94,6 +94,10 @@ fn about_results(value: &str, clause: String) -> Meaning {
 }
 
 fn false_of_write(check: &Prepared<'_>) -> Option<Ambiguity> {
+    // The `write` of a lease returns false only if it is fenced off.
+    if !check.entry.has_option(RESULTS.name) {
+        return None;
+    }
     let mut refused = check.recorded.refused.iter().map(|&index| check.history.function(index as usize));
     let write = refused.find(|function| matches!(*function, "put" | "write"))?;
     Some(Ambiguity {

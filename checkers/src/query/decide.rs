@@ -26,9 +26,11 @@ use super::proof::Proof;
 use super::recheck::recheck;
 use super::rounds::decide_all;
 use super::{
-    Prepared, QueryError, ambiguities, anomalies, digested, gaps, initial, left_over, recorded, starts, transactions,
+    Prepared, Query, QueryError, ambiguities, anomalies, digested, gaps, initial, left_over, recorded, starts,
+    transactions,
 };
 use crate::budget::{Budget, Shrink};
+use crate::key_verdicts::KeyedExample;
 use crate::models::{AnyModel, KeyModels};
 use crate::properties::{self, Decide, Object, PropertyEntry, Subject, invariants, linearizability, strongest};
 use crate::verdict::{Outcome, Verdict, Witness};
@@ -52,7 +54,15 @@ impl Prepared<'_> {
         let outcome = Level::of(self, property).settle();
         let conclude = |outcome| self.conclude(property, digested::unless_incomparable(self, outcome));
         let outcome = gaps::allow_for(self, property, outcome, allowed, conclude);
-        Ok(ambiguities::under_both_meanings(self, property, outcome, allowed))
+        let outcome = ambiguities::under_both_meanings(self, property, outcome, allowed);
+
+        // The violation at which the search stopped has not stood, and a later key may have one that does.
+        let is_cut_short = self.query.fail_fast && outcome.partitions < self.objects.len();
+        if is_cut_short && outcome.verdicts().violations().iter().all(KeyedExample::needs_exact_clocks) {
+            let query = Query { fail_fast: false, ..self.query.clone() };
+            return self.again(self.history, &query)?.check_allowing(property.id, allowed);
+        }
+        Ok(outcome)
     }
 
     /// The first four steps, for a check of which only the verdict is wanted.

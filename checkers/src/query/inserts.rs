@@ -10,12 +10,14 @@ use std::collections::BTreeMap;
 /// How often a row certainly came to exist, and how often it may have been deleted.
 #[derive(Default)]
 struct Lives {
-    created: u64,
-    deleted: u64,
+    created: usize,
+    /// When the last insert returned.
+    last_insert: i64,
+    delete_calls: Vec<i64>,
 }
 
 /// The first row with two committed inserts, or an initial value and one, that no delete can separate.
-pub(super) fn row_inserted_twice<'c>(check: &'c Prepared<'_>) -> Option<&'c Value> {
+pub(super) fn row_inserted_twice<'c>(check: &'c Prepared<'_>, respects_time: bool) -> Option<&'c Value> {
     let history = check.history;
     if check.custom.is_some() || !history.steps().has_inserts {
         return None;
@@ -27,8 +29,12 @@ pub(super) fn row_inserted_twice<'c>(check: &'c Prepared<'_>) -> Option<&'c Valu
         for step in steps(operation).unwrap_or_default() {
             let Some((Action::Write, row, value)) = parts(step) else { continue };
             let lives = rows.entry([&operation.key, row]).or_default();
-            lives.deleted += u64::from(value.is_nil());
-            lives.created += u64::from(is_insert(step) && operation.status == Status::Ok && !value.is_nil());
+            if value.is_nil() {
+                lives.delete_calls.push(operation.call);
+            } else if is_insert(step) && operation.status == Status::Ok {
+                lives.created += 1;
+                lives.last_insert = operation.ret.max(lives.last_insert);
+            }
         }
     }
 
@@ -40,5 +46,8 @@ pub(super) fn row_inserted_twice<'c>(check: &'c Prepared<'_>) -> Option<&'c Valu
             rows.entry([&Value::Nil, row]).or_default().created += 1;
         }
     }
-    rows.into_iter().find(|(_, lives)| lives.created > lives.deleted + 1).map(|([_, row], _)| row)
+
+    let deletes =
+        |lives: &Lives| lives.delete_calls.iter().filter(|&&call| !respects_time || call <= lives.last_insert).count();
+    rows.into_iter().find(|(_, lives)| lives.created > deletes(lives) + 1).map(|([_, row], _)| row)
 }

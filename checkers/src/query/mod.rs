@@ -452,7 +452,9 @@ pub fn assert_linearizable<M: Model>(history: &History, model: &M) {
 fn build(entry: &'static ModelEntry, options: Options<'_>, history: &History) -> Result<Arc<dyn AnyModel>, QueryError> {
     let known = || entry.options.iter().map(|option| option.name);
     // Any model may meet results that it has no rule for.
-    let is_general = |name: &str, value: &Value| name == models::RESULTS.name && value.as_str() == Some("unchecked");
+    let is_general = |name: &str, value: &Value| {
+        name == models::RESULTS.name && matches!(value.as_str(), Some("unchecked" | "ignored" | models::REFUSED))
+    };
     let is_unknown = |(name, value): &&(String, Value)| known().all(|known| known != name) && !is_general(name, value);
     if let Some((name, _)) = options.0.iter().find(is_unknown) {
         return Err(QueryError::UnknownOption { model: entry.id, name: name.clone(), known: known().collect() });

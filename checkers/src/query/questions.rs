@@ -19,7 +19,9 @@ impl Prepared<'_> {
             return Some(Doubt::NothingTested.says(format!("{reason}, so nothing was tested")));
         }
 
-        if let Some(row) = inserts::row_inserted_twice(self).filter(|_| property.needs_results()) {
+        if let Some(row) =
+            inserts::row_inserted_twice(self, property.time != TimeUse::None).filter(|_| property.needs_results())
+        {
             let text = format!("the row {} is inserted while it exists, and no delete explains that", brief(row));
             return Some(Doubt::RepeatedInsert.says(text));
         }

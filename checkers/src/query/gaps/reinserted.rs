@@ -28,11 +28,13 @@ impl GapKind for ReinsertedElements {
             return Answer::DoesNotApply;
         }
 
+        let is_insertion = |index: u32| check.entry.insertion() == Some(check.history.function(index as usize));
         let has_such_element = |&index: &u32| {
             let operation = check.history.operation(index);
             let Some(reinserted) = check.history.recording().reinserted.get(&operation.key) else { return false };
             let listed = operation.output.as_list().unwrap_or_default();
-            let mut named = [&operation.input, &operation.output].into_iter().chain(listed);
+            let asked = Some(&operation.input).filter(|_| !is_insertion(index));
+            let mut named = asked.into_iter().chain([&operation.output]).chain(listed);
             named.any(|element: &Value| reinserted.contains(element))
         };
         if example.operations.iter().any(has_such_element) {

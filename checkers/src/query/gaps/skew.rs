@@ -8,7 +8,7 @@ use super::{Allowed, Answer, Case, Gap, GapKind, is_memoryless, recorded_times};
 use crate::budget::{Budget, Shrink};
 use crate::history::commands::{PLAUSIBLE_SKEW_NANOS, SKEW_STEP, SKEW_SUSPECTED};
 use crate::history::{Completion, History, HistoryBuilder, OPEN, Period, Placement, Recording, Value};
-use crate::properties::TimeUse;
+use crate::properties::{TimeUse, linearizability};
 use crate::query::rounds::{AFTER_VIOLATION, easy_steps};
 use crate::query::{Query, Surroundings};
 use crate::verdict::{CauseKind, Verdict};
@@ -22,10 +22,10 @@ pub(super) struct SkewedClocks<'s> {
 }
 
 /// By process: the host whose clock stands for its own, if that is known.
-pub(super) struct HostClocks(Vec<Option<Arc<str>>>);
+struct HostClocks(Vec<Option<Arc<str>>>);
 
 impl HostClocks {
-    pub(super) fn are_several(&self) -> bool {
+    fn are_several(&self) -> bool {
         let mut named = self.0.iter().flatten();
         named.next().is_some_and(|first| named.any(|host| host != first))
     }
@@ -36,7 +36,7 @@ impl HostClocks {
 }
 
 /// Hosts that calls compare count as one, since [`super::offsets`] has allowed for them. A cache records no such calls.
-pub(super) fn clocks(history: &History, surroundings: Option<&dyn Surroundings>) -> HostClocks {
+fn clocks(history: &History, surroundings: Option<&dyn Surroundings>) -> HostClocks {
     HostClocks(match surroundings.filter(|_| !history.has_commands()) {
         Some(surroundings) => surroundings.compared_hosts(history),
         None => history.processes().iter().map(|process| history.recording().hosts.get(process).cloned()).collect(),
@@ -82,8 +82,17 @@ impl GapKind for SkewedClocks<'_> {
         let of_operations = example.operations.iter().map(|&index| &history.operation(index).key);
         let mut keys: BTreeSet<&Value> = of_operations.chain([&example.partition]).collect();
         keys.retain(|key| !check.operations_on(key).is_empty());
-        let own = (is_memoryless && keys.len() == 1).then(|| by_host(case, clocks, &keys, period(case)));
-        let own = own.filter(|own| matches!(verdict(case, own), Some(Verdict::Violated(_))));
+        let is_resumable = keys.len() == 1 && check.can_resume() && case.property.id == linearizability::ENTRY.id;
+        let own = is_resumable.then(|| by_host(case, clocks, &keys, period(case, is_memoryless)));
+        let is_violated = |history: &History| matches!(verdict(case, history), Some(Verdict::Violated(_)));
+
+        // Other objects remember what came before the period, so it can only confirm their violations.
+        let is_confirmed = |own: &History| is_violated(&own.with_uncertain_clocks(PLAUSIBLE_SKEW_NANOS));
+        if !is_memoryless && own.as_ref().is_some_and(is_confirmed) {
+            return Answer::Remains(example.clone());
+        }
+
+        let own = own.filter(|own| is_memoryless && is_violated(own));
         let by_host = match own {
             Some(own) => own,
             // A custom model may know operations by their indices.
@@ -108,9 +117,12 @@ impl GapKind for SkewedClocks<'_> {
 }
 
 /// The period of a counterexample, widened by the skew and to the ends of the operations that overlap it.
-fn period(case: &Case<'_, '_>) -> Period {
+fn period(case: &Case<'_, '_>, is_memoryless: bool) -> Period {
     let indices = case.check.operations_on(&case.example.partition);
-    let start = case.start(indices, recorded_times, PLAUSIBLE_SKEW_NANOS);
+    let start = match is_memoryless {
+        true => case.start(indices, recorded_times, PLAUSIBLE_SKEW_NANOS),
+        false => case.results().map(|index| recorded_times(case.check.history, index).0).min(),
+    };
     let since = start.map(|start| start.saturating_sub(PLAUSIBLE_SKEW_NANOS));
     let until = case.end(recorded_times).saturating_add(PLAUSIBLE_SKEW_NANOS);
 
@@ -149,6 +161,7 @@ fn by_host(case: &Case<'_, '_>, clocks: &HostClocks, keys: &BTreeSet<&Value>, pe
 
     let recording = Recording {
         is_excerpt: whole.is_excerpt || period.since.is_some(),
+        since: whole.since.filter(|&since| Some(since) >= reach.since),
         crossing: Arc::clone(&whole.crossing),
         start_deadline: whole.start_deadline.filter(|_| period.since.is_none()),
         losses: whole.losses_of(keys.iter().copied()).filter(|loss| period.is_affected_by(loss)).cloned().collect(),

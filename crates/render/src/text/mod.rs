@@ -361,14 +361,14 @@ fn totals(out: &mut String, report: &Report, look: &Look, told: usize) {
 
 fn explain(out: &mut String, report: &Report, result: &CheckResult, look: &Look) {
     let limit = if look.verbosity > 0 { usize::MAX } else { TOLD };
-    // New violations come before known ones; suppressed ones are hidden.
+    // New violations come before known ones and those that skew may explain; suppressed ones are hidden.
     let excuse = |example: &Violation| report.excuse(&example.fingerprint).map(|excuse| excuse.kind);
     let hidden = |kind: Option<ExcuseKind>| look.verbosity <= 0 && kind == Some(ExcuseKind::Suppressed);
     let mut shown: Vec<&Violation> = result.counterexamples.iter().filter(|example| !hidden(excuse(example))).collect();
     let why = |example: &Violation| {
         report.why.iter().find(|why| why.input == result.input && why.fingerprint == example.fingerprint)
     };
-    shown.order_by_number(|example| (excuse(example).is_some(), why(example).is_none()));
+    shown.order_by_number(|example| (excuse(example).is_some() || example.suspects_skew(), why(example).is_none()));
     for example in shown.iter().take(limit) {
         explain_one(out, report, example, report.excuse_of(result).is_some(), look);
         why(example).into_iter().for_each(|why| why::text(out, why, report.run.as_ref(), look));
@@ -386,7 +386,8 @@ fn explain(out: &mut String, report: &Report, result: &CheckResult, look: &Look)
 /// Explains the violation of one key. `whole`: the line of the result already says why it does not fail the gate.
 fn explain_one(out: &mut String, report: &Report, example: &Violation, whole: bool, look: &Look) {
     let excuse = report.excuse(&example.fingerprint);
-    let (style, sign) = if excuse.is_some() { (DIM, '~') } else { mark(Answer::Violated) };
+    let answer = if example.suspects_skew() { Answer::Unknown } else { Answer::Violated };
+    let (style, sign) = if excuse.is_some() { (DIM, '~') } else { mark(answer) };
     let known = excuse.filter(|_| !whole).map(|excuse| format!("  {DIM}{}{DIM:#}", excuse.kind.id()));
     put!(out, "    {style}{sign}{style:#} {}{}", example.headline().text, known.unwrap_or_default());
 

@@ -268,8 +268,9 @@ impl<'a> Keyspace<'a> {
 
         self.note_local_use(call, &key);
         let process = self.reader.process(span);
-        if call.database.is_none() && !self.is_replicated && !out.services.contains_key(&process) {
-            out.services.insert(process.clone(), span.service_text().into());
+        if !self.is_replicated && !out.services.contains_key(&process) {
+            let service = if call.database.is_none() { span.service_text() } else { "" };
+            out.services.insert(process.clone(), service.into());
         }
 
         let disputed_output = output.clone().filter(|_| call.is_disputed && function == "get");

@@ -77,10 +77,10 @@ pub(super) fn weigh(
             None => continue,
         };
 
-        let violations = |report: &Report| report.results.iter().filter(|it| it.is_violated_as_recorded()).count();
-        let before = violations(report);
+        let answers = |report: &Report| Vec::from_iter(report.results.iter().map(|result| result.answer));
+        let before = answers(report);
         agree(&mut report.results, &others, reading);
-        if violations(report) < before {
+        if answers(report) != before {
             report.why.clear();
         }
     }

@@ -30,6 +30,8 @@ pub(super) struct Plan {
     pub properties: Vec<String>,
     /// The fields that the reader did not understand.
     pub fields: Vec<UnreadField>,
+    /// Whether Jepsen defines what its values are.
+    pub is_of_jepsen: bool,
     /// As the input states it.
     pub preamble: rows::Preamble,
     /// Whether deletes return whether they found the key.
@@ -156,7 +158,7 @@ impl Gathered {
                 TriedStart::OfEachKey => Guessing::OwnStarts,
             },
             program,
-            fields: Some(&plan.fields),
+            fields: Some(&plan.fields[..]).filter(|fields| !plan.is_of_jepsen || !fields.is_empty()),
             ..Source::default()
         };
         let mut report = options.judge(&history, &source, context);

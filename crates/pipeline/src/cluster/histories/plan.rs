@@ -284,6 +284,7 @@ impl Whole<'_> {
             model,
             properties,
             fields: self.fields.clone(),
+            is_of_jepsen: self.account.format.starts_with("jepsen"),
             preamble: rows::Preamble::of(specimens),
             deletes_find: false,
             settings: Vec::new(),
