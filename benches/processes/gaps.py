@@ -39,7 +39,7 @@ class Operation:
 
 
 class Store:
-    """A correct object with contents from before the recording. Asked to, it returns one result that is long out of date."""
+    """A correct object that was in use before the recording. If it `errs`, a result is long out of date."""
 
     def __init__(self, model: str, draw: random.Random) -> None:
         self.model, self.draw = model, draw
@@ -61,7 +61,8 @@ class Store:
             return self.on_set(number, is_write, errs)
         if self.model == "counter":
             self.total += is_write
-            return Operation("add", input=1) if is_write else Operation("read", None, None, self.total - 500 * errs, None, errs)
+            read = Operation("read", output=self.total - 500 * errs, is_wrong=errs)
+            return Operation("add", input=1) if is_write else read
         if self.model == "mutex":
             return self.on_lock(errs)
         return self.transaction(number, errs)

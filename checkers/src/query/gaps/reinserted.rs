@@ -33,7 +33,7 @@ impl GapKind for ReinsertedElements {
             let operation = check.history.operation(index);
             let Some(reinserted) = check.history.recording().reinserted.get(&operation.key) else { return false };
             let listed = operation.output.as_list().unwrap_or_default();
-            let asked = Some(&operation.input).filter(|_| !is_insertion(index));
+            let asked = (!is_insertion(index)).then_some(&operation.input);
             let mut named = asked.into_iter().chain([&operation.output]).chain(listed);
             named.any(|element: &Value| reinserted.contains(element))
         };

@@ -190,7 +190,7 @@ impl<'a> ProgramSimulation<'a> {
         // The files must not pass a later check if the run has not. A counterexample speaks for itself.
         let failed = failure.as_ref().or(audit.difference.as_ref()).map(|problem| format!("the run failed: {problem}"));
         let untested = self.untested(experiment, &coverage).map(str::to_owned);
-        let gap = failed.or(broken).or(untested).map(|detail| Unknown::missing_data(detail));
+        let gap = failed.or(broken).or(untested).map(Unknown::missing_data);
         manifest.inconclusive = self.context.stopped().or(gap).or_else(|| report.cause.clone());
         if manifest.inconclusive.is_some() && report.results.iter().all(|result| result.counterexamples.is_empty()) {
             report.errors.extend(manifest.write(folder).err().map(|error| file_error(folder, &error)));

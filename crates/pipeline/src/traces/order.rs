@@ -49,7 +49,7 @@ pub fn order(data: &Data, question: &OrderQuestion, context: &Context) -> Result
             let (from, to) = (find(from)?, find(to)?);
             let (pair, why) = comparer.pair(from, to)?;
             report.vector_clocks = Some(comparer.clocks(from, to, &pair)?);
-            report.cause = why.map(|why| Unknown::missing_data(why));
+            report.cause = why.map(Unknown::missing_data);
             Order::Pair(pair)
         }
         OrderQuestion::ConcurrentWith(span) => {

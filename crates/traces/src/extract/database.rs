@@ -217,7 +217,7 @@ impl<'a> Keyspace<'a> {
                 out.doubts.push(DoubtedSpan::unverified(call.span, known.collect(), reason(why)));
             }
             Effect::UnnamedCollection => {
-                out.doubts.push(DoubtedSpan::unverified(call.span, Vec::new(), reason(REDACTED)))
+                out.doubts.push(DoubtedSpan::unverified(call.span, Vec::new(), reason(REDACTED)));
             }
             Effect::Ignored | Effect::Select(_) | Effect::Watch | Effect::Multi | Effect::EndOfTransaction => {}
         }

@@ -75,7 +75,7 @@ impl ClockOffsets {
     /// # Errors
     /// If no constant differences fit all calls: a clock was changed while the traces were recorded.
     pub fn from(&self, span: StoredSpan<'_>, others: &[StoredSpan<'_>]) -> Result<Vec<Option<i64>>, String> {
-        self.along(self.bounds.iter().map(|(&(from, to), &bound)| (from, to, bound)), span, others)
+        self.along(&self.bounds.iter().map(|(&(from, to), &bound)| (from, to, bound)), span, others)
     }
 
     /// Like [`Self::from`] in the other direction: the bound for each of the `others`, minus that of the span.
@@ -84,7 +84,7 @@ impl ClockOffsets {
     /// As for [`Self::from`].
     #[doc(hidden)]
     pub fn to(&self, span: StoredSpan<'_>, others: &[StoredSpan<'_>]) -> Result<Vec<Option<i64>>, String> {
-        self.along(self.bounds.iter().map(|(&(from, to), &bound)| (to, from, bound)), span, others)
+        self.along(&self.bounds.iter().map(|(&(from, to), &bound)| (to, from, bound)), span, others)
     }
 
     /// For each span, a number that it shares with all whose clocks the calls bound against its own, in both directions. `None` if
@@ -105,7 +105,7 @@ impl ClockOffsets {
     /// The shortest paths from the clock of a span (R. Bellman 1958).
     fn along(
         &self,
-        edges: impl Iterator<Item = (usize, usize, i64)> + Clone,
+        edges: &(impl Iterator<Item = (usize, usize, i64)> + Clone),
         span: StoredSpan<'_>,
         others: &[StoredSpan<'_>],
     ) -> Result<Vec<Option<i64>>, String> {
