@@ -5,6 +5,7 @@
 //! - If clients record a value only when the call returns, a call that never returned wrote an unknown value.
 //! - A `drain` is a loop of dequeues. The model takes it for one step, which is only right if nothing ran beside it.
 
+use super::guesses::Guessing;
 use super::results::{Interpretation, Question, Trial, Unread, may_be_refusal};
 use super::{Prepared, Query, first_reads, prepare, shapes, spelling};
 use crate::budget::Budget;
@@ -117,6 +118,12 @@ fn concurrent_drain(history: &History, indices: &[u32], drain: u32) -> Option<St
 }
 
 impl Prepared<'_> {
+    /// Why no violation is certain, if the reads are not recorded in the way of the writes.
+    #[doc(hidden)]
+    pub fn mismatched_reads(&self) -> Option<&str> {
+        mismatch(self).map(|question| &*question.detail)
+    }
+
     /// Why no property holds for certain, if the history has results that the model does not read.
     pub fn unread_results(&self) -> Option<&str> {
         self.recorded.interpretation.unread.iter().find(|unread| unread.may_hide).map(|unread| &*unread.question.detail)
@@ -219,7 +226,13 @@ fn mismatch<'c>(check: &'c Prepared<'_>) -> Option<&'c Question> {
                 .or_else(|| spelling::ambiguous_count(check))
         })?
     };
-    check.recorded.mismatch.get_or_init(find).as_ref()
+
+    // The other partitions may have reads of the right shape, so their driver asks that. A stray word is in one partition only.
+    let is_word = |text: &str| text.contains(char::is_alphabetic);
+    let is_local =
+        |question: &&Question| check.history.operation(question.example).output.as_str().is_some_and(is_word);
+    let question = check.recorded.mismatch.get_or_init(find).as_ref();
+    question.filter(|question| check.query.guessing == Guessing::All || is_local(question))
 }
 
 impl Outcome {

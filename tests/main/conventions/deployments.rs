@@ -39,7 +39,7 @@ fn on_hosts(text: &str, hosts: &str, address: &str) -> Vec<Span> {
     let mut spans = script(text, |text| command(text).with(&format!("server={address}")));
     for (span, host) in spans.iter_mut().zip(hosts.chars()) {
         let host = if host == 'a' { "a" } else { "b" };
-        span.resource = vec![("host.name", host), ("service.name", host), ("k8s.node.name", "node")];
+        span.resource = vec![("host.name", host), ("service.name", "app"), ("k8s.node.name", "node")];
     }
     spans
 }

@@ -365,7 +365,7 @@ fn a_violation_within_the_skew_of_hosts_is_unknown() {
     let exact =
         CheckOptions { order: OperationOrder::Times(Clocks::Within(ClockBounds::default())), ..set("database") };
     for (reader, lag, expected) in [("b", 50, Unknown), ("b", 150, Violated), ("a", 50, Violated)] {
-        let mut spans = script("SET k 1 | SET k 2 | GET k -> 1", command);
+        let mut spans = script("SET k 1 @db=0 | SET k 2 @db=0 | GET k -> 1 @db=0", command);
         spans[2].times = (spans[1].times.1 + lag * MILLISECOND, spans[1].times.1 + (lag + 1) * MILLISECOND);
         for (span, (host, service)) in spans.iter_mut().zip([("c", "x"), ("a", "y"), (reader, "z")]) {
             span.resource = vec![("host.name", host), ("service.name", service)];

@@ -8,10 +8,9 @@ use std::collections::BTreeSet;
 use std::path::Path;
 
 /// Ids that are in no list: where they are written, and a pattern for them. The recorded sessions show what is really printed.
-const WRITTEN: [(&str, &str); 18] = [
+const WRITTEN: [(&str, &str); 17] = [
     ("crates/lab/src/judge.rs", r#"plain\("([a-z-]+)""#),
     ("crates/pipeline/src/check", r#"pub\(crate\) const \w+: &str = "([a-z-]+)";"#),
-    ("src", r#"Unknown::new\(\s*"([a-z-]+)""#),
     ("crates", r#"Unknown::new\(\s*"([a-z-]+)""#),
     ("crates/harness/src/runner/disruption.rs", r#"Self::\w+ => "([a-z-]+)""#),
     ("checkers/src/verdict.rs", r#"Self::\w+ => "([a-z-]+)""#),
@@ -21,7 +20,7 @@ const WRITTEN: [(&str, &str); 18] = [
     ("crates/pipeline/src/inputs/repair.rs", r#"\(\s*"([a-z-]+)",\s*""#),
     ("testdata/cli", r"(?m)(?:• |✗ |why: |^ +|(?:low|medium|high|critical) +)(G\d\w*|[A-Za-z]\w*(?:-[a-z]+)+): "),
     // The kinds of steps in `because`.
-    ("checkers/src", r#"(?:Because \{\s*kind: |\b(?:blame|and|step|finding|premised)\(\s*)"([a-z-]+)""#),
+    ("checkers/src", r#"(?:Because \{\s*kind: |\b(?:blame|and|step|finding|presuppose)\(\s*)"([a-z-]+)""#),
     ("checkers/src/properties", r#"(?m)(?:=> |^ +)\("([a-z-]+)", (?:\w+, )?(?:Some\(|None, |format!)"#),
     ("checkers/src/properties/linearizability/etcd/diagnosis.rs", r#""([a-z]+(?:-[a-z]+)+)""#),
     ("crates/races/src/example.rs", r#"Relation::\w+ => \("([a-z-]+)""#),

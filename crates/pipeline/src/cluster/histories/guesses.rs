@@ -6,12 +6,17 @@ use super::{Engine, Judged, merged, run};
 use crate::CheckOptions;
 use causet_checkers::guesses::{StartCheck, weigh_starts};
 use causet_checkers::history::Value;
-use causet_checkers::key_verdicts::KeyVerdicts;
-use causet_report::outcome::{Answer, Violation};
+use causet_checkers::key_verdicts::{KeyVerdicts, Keys, Withheld};
+use causet_report::outcome::{Answer, Unknown, Violation};
 
 /// Withholds the violations that another start, or another meaning of a result, explains.
 pub(super) fn weigh(engine: &mut dyn Engine, judged: &mut [Judged], request: &CheckOptions) -> Result<(), String> {
     weigh_other_starts(engine, judged, request)?;
+    for Judged { planned, result, .. } in judged.iter_mut() {
+        if let Some(detail) = &planned.mismatched_reads {
+            result.withhold(Keys::All, Withheld::Violations, Unknown::missing_data(detail));
+        }
+    }
 
     // Each meaning is checked with all guesses but its own.
     let (mut owners, mut others) = (Vec::new(), Vec::new());

@@ -48,6 +48,8 @@ pub(super) struct Planned {
     /// The option that sets the initial state, unless that is known.
     pub open_start: Option<StartOption>,
     pub ambiguities: Vec<Ambiguity>,
+    /// Why a violation may be due to the way in which reads are recorded.
+    pub mismatched_reads: Option<String>,
     /// A read without a result, if it may mean something else than null.
     pub omitted_result: Option<OmittedResult>,
 }
@@ -167,8 +169,9 @@ pub(super) fn plan(
                 prepare(renamed.as_ref().unwrap_or(specimens), &query).ok().filter(|_| request.program.is_none());
             let open_start = prepared.as_ref().and_then(OpenStart::of).map(|open| open.option);
             let ambiguities = prepared.as_ref().map(Ambiguity::all_in).unwrap_or_default();
+            let mismatched_reads = prepared.as_ref().and_then(|it| it.mismatched_reads()).map(str::to_owned);
             let omitted_result = prepared.and_then(|_| whole.omitted_result(request));
-            planned.push(Planned { plan, sent, has_ties, open_start, ambiguities, omitted_result });
+            planned.push(Planned { plan, sent, has_ties, open_start, ambiguities, mismatched_reads, omitted_result });
         }
     }
 
