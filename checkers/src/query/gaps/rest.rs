@@ -1,7 +1,8 @@
 //! Checks an object before and after a gap that has explained one of its violations. After each gap, it starts in an unknown state.
 //!
-//! The next violation is usually near, so it is sought in ever longer windows. Otherwise, each gap would cost a check of all that
-//! follows it. A known loss explains every later violation of an object that remembers its changes, so it ends a window.
+//! It is checked in windows, since each gap would otherwise cost a check of all that follows it. A key or register forgets all at
+//! its next write, so its windows are short and overlap. Other objects remember their changes. Their windows grow up to the next
+//! known loss, which explains every later violation.
 
 use super::{Explanation, Gap, Gaps, KeptExample, is_memoryless};
 use crate::budget::Shrink;
@@ -22,6 +23,9 @@ const MAX_UNDECIDED: usize = 4;
 /// The operations in the first window after a gap, and the factor by which it grows.
 const FIRST_WINDOW: usize = 256;
 const WINDOW_GROWTH: usize = 4;
+
+/// The operations that a window of a key or register shares with the next one.
+const OVERLAP: usize = 32;
 
 /// A violation of a key that no gap explains, or else why the key is unknown.
 pub(super) fn unexplained(gaps: &Gaps<'_, '_>, key: &Value, first: Explanation) -> Result<Counterexample, Explanation> {
@@ -57,12 +61,19 @@ struct Interval {
     is_completed_change: bool,
 }
 
+/// Where a window ends, and where the search goes on if it has no violation.
+#[derive(Clone, Copy)]
+struct Window {
+    until: i64,
+    next_since: i64,
+}
+
 struct Rest<'r, 'h> {
     gaps: &'r Gaps<'r, 'h>,
     periods: Periods<'r, 'h>,
     /// In the order of their calls.
     intervals: Vec<Interval>,
-    /// Those that end a window, in the order in which they begin.
+    /// The known ones, in the order in which they begin.
     losses: Vec<&'r Loss>,
     steps_back: usize,
     undecided: usize,
@@ -89,7 +100,7 @@ impl<'r, 'h> Rest<'r, 'h> {
         }
 
         let mut losses = Vec::from_iter(history.recording().losses_of([&periods.object.0]));
-        losses.retain(|loss| !loss.is_silence && !is_memoryless(gaps.check, gaps.property));
+        losses.retain(|loss| !loss.is_silence);
         losses.order_by_number(|loss| loss.from);
 
         let (steps_back, undecided, is_cut_short, kept, has_dropped) = Default::default();
@@ -127,13 +138,13 @@ impl<'r, 'h> Rest<'r, 'h> {
 
             // A write across the start counts as pending, so it explains its value long after it has returned.
             let pause = Some(self.next_pause_in_writes(since)).filter(|pause| *pause > since);
-            let loss = self.losses.get(self.losses.partition_point(|loss| loss.from < since)).copied();
+            let window = self.window_from(since);
 
-            let gap = match (self.first_violation_in(since, loss.map(|loss| loss.from)), loss) {
+            let gap = match (self.first_violation_in(since, window.map(|window| window.until)), window) {
                 (Some(Ok(example)), _) => return Some(example),
                 (Some(Err(gap)), _) => gap,
-                (None, Some(loss)) => {
-                    since = loss.until.checked_add(1)?;
+                (None, Some(window)) => {
+                    since = pause.filter(|pause| *pause < window.until).unwrap_or(window.next_since);
                     continue;
                 }
                 (None, None) => {
@@ -149,6 +160,22 @@ impl<'r, 'h> Rest<'r, 'h> {
         }
         self.is_cut_short = true;
         None
+    }
+
+    /// `None` if the window that begins at a time is the last one.
+    fn window_from(&self, since: i64) -> Option<Window> {
+        if !is_memoryless(self.gaps.check, self.gaps.property) {
+            let loss = self.losses.get(self.losses.partition_point(|loss| loss.from < since))?;
+            return Some(Window { until: loss.from, next_since: loss.until.max(since).checked_add(1)? });
+        }
+
+        let later = &self.intervals[self.intervals.partition_point(|interval| interval.call <= since)..];
+        let until = later.get(FIRST_WINDOW - 1)?.call;
+        let overlap = later[FIRST_WINDOW - OVERLAP].call;
+        Some(Window {
+            until,
+            next_since: Some(self.next_pause_in_writes(overlap)).filter(|it| *it < until).unwrap_or(overlap),
+        })
     }
 
     /// Like [`Self::violation_in`], in ever longer windows from `since` up to `end`.

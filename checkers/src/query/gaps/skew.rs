@@ -16,6 +16,9 @@ use std::cell::OnceCell;
 use std::collections::BTreeSet;
 use std::sync::Arc;
 
+/// The steps that all violated keys share, if that is more than an easy search needs.
+const SHARED_STEPS: u64 = AFTER_VIOLATION / 4;
+
 pub(super) struct SkewedClocks<'s> {
     surroundings: Option<&'s dyn Surroundings>,
     clocks: OnceCell<HostClocks>,
@@ -174,7 +177,8 @@ fn by_host(case: &Case<'_, '_>, clocks: &HostClocks, keys: &BTreeSet<&Value>, pe
 fn verdict(case: &Case<'_, '_>, history: &History) -> Option<Verdict> {
     let given = case.check.query;
     // Under 100 ms of skew, a busy object has too many orders to try. Only the fast methods are likely to find a violation there.
-    let steps = if history.has_commands() { AFTER_VIOLATION } else { easy_steps(history.len()) };
+    let share = SHARED_STEPS / case.outcome.violated.len().max(1) as u64;
+    let steps = if history.has_commands() { AFTER_VIOLATION } else { easy_steps(history.len()).max(share) };
     let budget = Budget { steps: given.budget.steps.or(Some(steps)), ..given.budget.clone() };
     // The other gaps are asked about the counterexample, and explain less if it is small.
     let has_gaps = history.has_commands() || !history.recording().losses.is_empty();
