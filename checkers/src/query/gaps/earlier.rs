@@ -37,6 +37,13 @@ impl GapKind for EarlierOperations {
 
     fn ask(&self, case: &Case<'_, '_>) -> Answer {
         let Case { check, property, example, .. } = *case;
+        // The isolation engine takes the old value of a row to precede all recorded writes. But a transaction across the start may
+        // have come before the one that wrote that value.
+        let is_across_start = |&index: &u32| check.history.began_before_excerpt(index);
+        if example.engine == isolation::ENGINE && example.operations.iter().any(is_across_start) {
+            return Answer::Explains(case.own_gap());
+        }
+
         let is_derived = !property.has_own_search();
         let is_invariant = example.engine == invariants::ENGINE && check.entry.insertion().is_none();
         // The isolation engine lets a read end anywhere among the old elements of a list.
