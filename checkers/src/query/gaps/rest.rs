@@ -117,7 +117,9 @@ impl<'r, 'h> Rest<'r, 'h> {
                 self.is_cut_short = true;
                 break;
             }
-            match self.violation_in(Period { since, until: Some(until) })? {
+            // A rough counterexample may reach back to an earlier gap, and the next step would pass over it.
+            let found = self.ask(Period { since, until: Some(until) }, self.gaps.check.query.shrink)?;
+            match found.map_err(|explanation| self.note(explanation)) {
                 Ok(example) => return Some(example),
                 Err(earlier) if earlier.from < until => until = earlier.from,
                 Err(_) => break,

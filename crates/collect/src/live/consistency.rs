@@ -736,13 +736,16 @@ mod tests {
             let names = ["causet.op.f", "causet.op.key", "causet.op.input", "causet.op.output"];
             names.into_iter().zip([function, key, input, output]).collect()
         };
-        let spans = |other| {
+        let spans = |other, seen| {
             let writes =
                 [span("write", "j", other, "null"), span("write", "k", "1", "null"), span("write", "k", "2", "false")];
-            (1..).zip(writes.into_iter().chain([span("read", "k", "null", "2")])).collect::<Vec<_>>()
+            (1..).zip(writes.into_iter().chain([span("read", "k", "null", seen)])).collect::<Vec<_>>()
         };
-        assert_eq!(verdicts("database", &spans("0")), [Answer::Violated]);
-        assert_eq!(verdicts("database", &spans("true")), []);
+        assert_eq!(verdicts("database", &spans("0", "1")), []);
+        assert_eq!(verdicts("database", &spans("true", "1")), [Answer::Violated]);
+        assert_eq!(verdicts("database", &spans("true", "2")), []);
+        // False may also say that the key was not new.
+        assert_eq!(verdicts("database", &spans("0", "2")), []);
     }
 
     #[test]
