@@ -74,8 +74,14 @@ impl Parameters {
                     let limit = value.parse().ok().filter(|limit| (1..=MAX_TRACES).contains(limit));
                     parameters.limit = Some(limit.ok_or_else(|| format!("limit: expected 1 to {MAX_TRACES}"))?);
                 }
-                // The script of the page has parameters of its own, and other programs append theirs to links.
-                _ => {}
+                // The script of the page keeps the orders of its own tables here, and other programs append trackers to links.
+                "order" | "fbclid" | "gclid" => {}
+                _ if name.starts_with("utm_") => {}
+                _ => {
+                    return Err(format!(
+                        "unknown parameter `{name}`; a search takes where, since, until, by, sort and limit"
+                    ));
+                }
             }
         }
         Ok(parameters)
@@ -211,6 +217,8 @@ fn is_embedded_elsewhere(request: &Request<Incoming>) -> bool {
 fn answer(explorer: &Explorer, pages: &SearchPages, route: &Route, query: &str) -> Response<Body> {
     let parameters = match Parameters::parse(query) {
         Ok(parameters) => parameters,
+        // Links to a trace are passed around, and no parameter could change which one it is.
+        Err(_) if matches!(route, Route::Trace(Some(_))) => Parameters::default(),
         Err(message) => return bad_request(&SearchForm::default(), &message),
     };
 
