@@ -147,20 +147,22 @@ impl<E: KeyedExample> KeyVerdicts<E> {
     ///
     /// If each reading is violated, but on different keys, the history is wrong either way. The counterexamples then stay, and say so.
     pub fn agree(&mut self, other: &Self, what: Withheld, cause: E::Cause) {
+        if !self.is_violated() {
+            if self.holds() && !other.holds() {
+                self.withhold(Keys::All, what, cause);
+            }
+            return;
+        }
+
         // What skew may explain confirms no more than itself.
         let is_certain = !self.violations.iter().all(E::needs_exact_clocks);
         let confirming = other.violations.iter().filter(|example| !is_certain || !example.needs_exact_clocks());
         let confirming: BTreeSet<&Value> = confirming.map(E::key).collect();
 
-        let Some(first) = confirming.first().filter(|_| self.is_violated()) else {
-            let was_violated = self.is_violated();
-            if was_violated || self.holds() && !other.holds() {
-                self.withhold(Keys::All, what, cause);
-            }
+        let Some(first) = confirming.first() else {
+            self.withhold(Keys::All, what, cause);
             // It is violated under both readings if the clocks are exact, which a report must not forget.
-            if was_violated {
-                self.violations.extend_from_slice(&other.violations);
-            }
+            self.violations.extend_from_slice(&other.violations);
             return;
         };
 

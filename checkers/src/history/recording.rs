@@ -75,7 +75,7 @@ pub struct Recording {
     pub evicts: bool,
     /// By process: its host, if that is recorded.
     pub hosts: BTreeMap<String, Arc<str>>,
-    /// By process that sends commands: its service, or nothing if it names its database.
+    /// By process that sends commands: its service, or the empty string if it names its database.
     pub services: BTreeMap<String, Arc<str>>,
     /// By key: the elements that were inserted both before and after `since`.
     pub reinserted: BTreeMap<Value, BTreeSet<Value>>,

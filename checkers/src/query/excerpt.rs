@@ -65,10 +65,14 @@ impl Periods<'_, '_> {
 
     /// Whether an excerpt inserts an element that was also inserted before it. Older elements are taken to be different.
     fn inserts_again(&self, period: Period, excerpt: &History) -> bool {
+        let Some(since) = period.since else { return false };
+
         let whole = self.check.history;
         let inserted = (0..excerpt.len() as u32).filter_map(|index| younger::inserted(self.check, excerpt, index));
         let inserted: BTreeSet<Value> = inserted.collect();
-        let Some(since) = period.since.filter(|_| !inserted.is_empty()) else { return false };
+        if inserted.is_empty() {
+            return false;
+        }
 
         let earlier = self.object.1.iter().filter(|&&index| has_ended(whole, index, since));
         earlier.filter_map(|&index| younger::inserted(self.check, whole, index)).any(|it| inserted.contains(&it))

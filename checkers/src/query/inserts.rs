@@ -12,7 +12,7 @@ use std::collections::BTreeMap;
 struct Lives {
     created: usize,
     /// When the last insert returned.
-    last_insert: i64,
+    last_insert: Option<i64>,
     delete_calls: Vec<i64>,
 }
 
@@ -33,7 +33,7 @@ pub(super) fn row_inserted_twice<'c>(check: &'c Prepared<'_>, respects_time: boo
                 lives.delete_calls.push(operation.call);
             } else if is_insert(step) && operation.status == Status::Ok {
                 lives.created += 1;
-                lives.last_insert = operation.ret.max(lives.last_insert);
+                lives.last_insert = lives.last_insert.max(Some(operation.ret));
             }
         }
     }
@@ -47,7 +47,8 @@ pub(super) fn row_inserted_twice<'c>(check: &'c Prepared<'_>, respects_time: boo
         }
     }
 
-    let deletes =
-        |lives: &Lives| lives.delete_calls.iter().filter(|&&call| !respects_time || call <= lives.last_insert).count();
+    let deletes = |lives: &Lives| {
+        lives.delete_calls.iter().filter(|&&call| !respects_time || Some(call) <= lives.last_insert).count()
+    };
     rows.into_iter().find(|(_, lives)| lives.created > deletes(lives) + 1).map(|([_, row], _)| row)
 }

@@ -15,12 +15,14 @@ impl Prepared<'_> {
     #[doc(hidden)]
     pub fn open_question(&self, property: &str) -> Option<Caveat> {
         let property = properties::find(property)?;
-        if let Some(reason) = untested(self).filter(|_| property.needs_results()) {
+        if property.needs_results()
+            && let Some(reason) = untested(self)
+        {
             return Some(Doubt::NothingTested.says(format!("{reason}, so nothing was tested")));
         }
 
-        if let Some(row) =
-            inserts::row_inserted_twice(self, property.time != TimeUse::None).filter(|_| property.needs_results())
+        if property.needs_results()
+            && let Some(row) = inserts::row_inserted_twice(self, property.time != TimeUse::None)
         {
             let text = format!("the row {} is inserted while it exists, and no delete explains that", brief(row));
             return Some(Doubt::RepeatedInsert.says(text));

@@ -264,7 +264,7 @@ impl<'a> Inquiry<'a> {
             return;
         }
         let may_explain = !are_ids(all.clone().map(|(_, op)| op));
-        let advice = outcome_advice(all.map(|(_, op)| &op.output)).filter(|_| may_explain);
+        let advice = if may_explain { outcome_advice(all.map(|(_, op)| &op.output)) } else { None };
         let text = format!(
             "the model {model} does not check the results of `{name}`. {}; if they do not matter, set {UNCHECKED}",
             advice.unwrap_or_else(|| "A model of your own can".to_owned())

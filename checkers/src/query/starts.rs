@@ -203,7 +203,7 @@ impl ObjectInUse<'_, '_> {
                 if brief.steps != self.budget.steps =>
             {
                 Verdict::Unknown(Cause::missing_data(format!(
-                    "{}; the search for a start that explains the results all the same reached its limit",
+                    "{}; the search for another state that explains the results reached its limit",
                     loss.reason
                 )))
             }

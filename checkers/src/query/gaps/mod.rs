@@ -72,8 +72,8 @@ fn all<'s>(allowed: Allowed<'s>, history: &History) -> Vec<Box<dyn GapKind + 's>
         Allowed::Retries => return vec![Box::new(retries::RetriedWrites::default())],
     };
     // A loss has the times of one host.
-    let has_hosts = history.has_commands() && history.has_several_hosts();
-    let plausible = if doubts_clocks && has_hosts { PLAUSIBLE_SKEW_NANOS } else { 0 };
+    let has_commands_of_several_hosts = history.has_commands() && history.has_several_hosts();
+    let plausible = if doubts_clocks && has_commands_of_several_hosts { PLAUSIBLE_SKEW_NANOS } else { 0 };
     let skew = history.skew().max(plausible);
 
     let mut kinds: Vec<Box<dyn GapKind + 's>> = vec![

@@ -148,7 +148,7 @@ impl ClusterTest {
         report.cause = report.cause.take().filter(|_| context.stopped().is_some());
         let is_clean = failures.is_empty() && report.answer() != Some(Answer::Violated);
         report.remark(&history, RemarkKind::Warning, caveats.into_iter().filter(|_| is_clean && gap.is_none()));
-        let gap = gap.filter(|_| is_clean).map(Unknown::missing_data);
+        let gap = if is_clean { gap.map(Unknown::missing_data) } else { None };
         if gap.is_some() || !failures.is_empty() {
             withhold_passes(&mut report.results);
         }

@@ -158,7 +158,7 @@ impl Gathered {
                 TriedStart::OfEachKey => Guessing::OwnStarts,
             },
             program,
-            fields: Some(&plan.fields[..]).filter(|fields| !plan.is_of_jepsen || !fields.is_empty()),
+            fields: if plan.is_of_jepsen && plan.fields.is_empty() { None } else { Some(&plan.fields) },
             ..Source::default()
         };
         let mut report = options.judge(&history, &source, context);
