@@ -97,7 +97,7 @@ impl<'a> Conclusion<'a> {
             }
             details::describe(&mut cause, &inquiry, &is_now);
 
-            if let Some(passing) = course.and_then(|course| incident::passing(&cause.story, course)) {
+            if let Some(passing) = incident::passing(&cause.story, course) {
                 harmless.push(cause.service.clone());
                 // Beside a reference, it is judged again as a part of the whole input.
                 if is_ranked && contrast.baseline != Baseline::Incident {

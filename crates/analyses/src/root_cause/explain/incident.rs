@@ -10,23 +10,26 @@ use crate::root_cause::segmentation::MIN_INCIDENT_NS;
 /// A slowdown that is over after this time is brief.
 const BRIEF_NS: u64 = 30_000_000_000;
 
-/// Nothing if a change is an incident.
-pub(crate) fn passing(story: &Story<'_>, course: Course) -> Option<Passing> {
+/// Nothing if a change is an incident. A sample may have too few spans for a `course`; what the counts show holds without it.
+pub(crate) fn passing(story: &Story<'_>, course: Option<Course>) -> Option<Passing> {
     let Story { contrast, clue, .. } = story;
     let shift = clue.change.shift()?;
     let is_brief = |ns: &u64| *ns <= BRIEF_NS && contrast.baseline != Baseline::Reference;
 
-    let at_start = course.lasted_ns.filter(|ns| course.is_from_the_start && (course.fades || is_brief(ns)));
-    if let Some(ns) = Rule::WarmUp.finds(clue.service, at_start) {
-        return Some(Passing::WarmUp { ns });
-    }
-    if let Some(ns) = Rule::WarmUp.finds(clue.service, course.warm_up_ns.filter(|ns| *ns <= BRIEF_NS)) {
-        return Some(Passing::NewInstances { ns });
+    if let Some(course) = course {
+        let at_start = course.lasted_ns.filter(|ns| course.is_from_the_start && (course.fades || is_brief(ns)));
+        if let Some(ns) = Rule::WarmUp.finds(clue.service, at_start) {
+            return Some(Passing::WarmUp { ns });
+        }
+        if let Some(ns) = Rule::WarmUp.finds(clue.service, course.warm_up_ns.filter(|ns| *ns <= BRIEF_NS)) {
+            return Some(Passing::NewInstances { ns });
+        }
     }
 
     // Only a reference could say that the slow start was abnormal.
     let (now, normal) = (contrast.now.traces, contrast.normal.traces);
-    if contrast.baseline == Baseline::Period && (has_fallen(story, course) || now.end_ns <= normal.start_ns) {
+    let is_slow_start = now.end_ns <= normal.start_ns || course.is_some_and(|course| has_fallen(story, course));
+    if contrast.baseline == Baseline::Period && is_slow_start {
         return Some(Passing::SpeedUp);
     }
 
@@ -34,9 +37,10 @@ pub(crate) fn passing(story: &Story<'_>, course: Course) -> Option<Passing> {
     let (length, since) = (now.end_ns.saturating_sub(now.start_ns), normal.end_ns.saturating_sub(now.end_ns));
     let burst = (contrast.baseline == Baseline::Period && since > length).then_some(length);
     // A short test may show a regression in less than a second, so only a stall is excused there too.
-    let stall = course.lasted_ns.filter(|ns| course.is_stall && *ns < MIN_INCIDENT_NS);
+    let stall = course.and_then(|course| course.lasted_ns.filter(|ns| course.is_stall && *ns < MIN_INCIDENT_NS));
 
-    let ns = [course.lasted_ns, burst].into_iter().flatten().find(is_brief).or(stall)?;
+    let lasted = course.and_then(|course| course.lasted_ns);
+    let ns = [lasted, burst].into_iter().flatten().find(is_brief).or(stall)?;
     let is_mild = !shift.harm().reaches(MEDIUM_SLOWDOWN) || ns < MIN_INCIDENT_NS;
     (is_mild && Rule::Brief.applies_to(clue.service)).then_some(Passing::Brief { ns })
 }
