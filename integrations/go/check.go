@@ -8,6 +8,7 @@ import (
 	"os"
 	"os/exec"
 	"path/filepath"
+	"strings"
 )
 
 // TestingT is the part of testing.TB that AssertHolds needs.
@@ -18,6 +19,9 @@ type TestingT interface {
 
 // AssertHolds ends the test with the error of [Recorder.Check], if there is one. It logs the warnings of a history
 // that holds. Under `causet gate --run`, a failure reaches the reports of the gate too.
+//
+// With "--config" among the flags, it also passes if the baseline and the suppressions of that causet.toml accept every
+// violation. They know the history by the name of the test.
 func (r *Recorder) AssertHolds(t TestingT, flags ...string) {
 	t.Helper()
 	test := "test"
@@ -35,7 +39,7 @@ func (r *Recorder) AssertHolds(t TestingT, flags ...string) {
 }
 
 // Check runs `causet check` with these flags, such as "--model", "kv" or "--model", "lease.py", on the history so far.
-// The command is $CAUSET_BIN, or else causet on the PATH; it reads no causet.toml.
+// The command is $CAUSET_BIN, or else causet on the PATH; it reads a causet.toml only if "--config" names one.
 //
 // The result is nil only if the verdict is holds and the history tested something. Otherwise the error has the report
 // with the counterexample or the model's traceback, and names the file of the history, which is kept. The warnings of a
@@ -46,8 +50,8 @@ func (r *Recorder) Check(flags ...string) error {
 	return err
 }
 
-// check tells the gate of a failure only if that ends the test; otherwise the caller may expect it.
-func (r *Recorder) check(test string, failureEndsTest bool, flags []string) (warnings string, err error) {
+// check tells the gate of a failure only in an assertion, which ends the test; otherwise the caller may expect it.
+func (r *Recorder) check(test string, isAssertion bool, flags []string) (warnings string, err error) {
 	folder, err := os.MkdirTemp("", "causet-")
 	if err != nil {
 		return "", err
@@ -57,19 +61,30 @@ func (r *Recorder) check(test string, failureEndsTest bool, flags []string) (war
 		os.RemoveAll(folder)
 		return "", err
 	}
-	arguments := []string{"check", history, "--no-config", "--color=never", "--report=text", "--report=json=" + report}
+
+	arguments := []string{"check", history, "--color=never", "--report=text", "--report=json=" + report}
 	// An older command would warn of a field that it does not know.
-	arguments = append(arguments, "--ignore-field=time_unit")
+	arguments = append(arguments, "--ignore-field=time_unit", "--ignore-field=recorder")
+	usesBaseline := isAssertion && namesConfig(flags)
+	if usesBaseline {
+		arguments = append(arguments, "--assertion="+test)
+	} else if !namesConfig(flags) {
+		arguments = append(arguments, "--no-config")
+	}
+
 	text, err := exec.Command(command.Name(), append(arguments, flags...)...).CombinedOutput()
 	if exit := new(exec.ExitError); err != nil && !errors.As(err, &exit) {
 		os.RemoveAll(folder)
 		return "", command.CannotRun(err)
 	}
-	warnings, objection := judge(report)
+
+	// Only the exit code says whether the baseline accepts every violation.
+	isAccepted := usesBaseline && err == nil
+	warnings, objection := judge(report, isAccepted)
 	if objection != nil {
 		err = objection
 	}
-	if err == nil || failureEndsTest {
+	if err == nil || isAssertion {
 		tellGate(test, report, err == nil)
 	}
 	if err != nil {
@@ -77,6 +92,15 @@ func (r *Recorder) check(test string, failureEndsTest bool, flags []string) (war
 	}
 	os.RemoveAll(folder)
 	return warnings, nil
+}
+
+func namesConfig(flags []string) bool {
+	for _, flag := range flags {
+		if flag == "--config" || strings.HasPrefix(flag, "--config=") {
+			return true
+		}
+	}
+	return false
 }
 
 // tellGate leaves the results of a check for `causet gate --run`. If that fails, the gate says that it saw no history.
@@ -103,8 +127,9 @@ func tellGate(test, report string, hasPassed bool) {
 	}
 }
 
-// judge reads the verdict and the warnings from a JSON report, since flags can change the exit code.
-func judge(path string) (warnings string, err error) {
+// judge reads the verdict and the warnings from a JSON report, since flags can change the exit code. An accepted
+// history passes with any verdict.
+func judge(path string, isAccepted bool) (warnings string, err error) {
 	var report struct {
 		Verdict string
 		Remarks []struct{ Kind, Text string }
@@ -116,7 +141,7 @@ func judge(path string) (warnings string, err error) {
 	if err != nil {
 		return "", fmt.Errorf("causet gave no result: %w", err)
 	}
-	if report.Verdict != "holds" {
+	if report.Verdict != "holds" && !isAccepted {
 		return "", fmt.Errorf("expected the verdict holds, got %s", report.Verdict)
 	}
 	for _, remark := range report.Remarks {

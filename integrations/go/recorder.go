@@ -2,8 +2,8 @@
 //
 // A call is recorded before its request is sent, and its return after the response has arrived. Times come from the
 // monotonic clock, are taken under one lock, and increase strictly, so a coarse clock hides no order. An error, a panic
-// or a call that never ends means that the outcome is unknown: the operation may take effect at any later time, and its
-// client goes on as a new process, such as "ann#2".
+// or a call that never ends means that the outcome is unknown: the operation may take effect at any later time. Its
+// client stays one session, whose completed operations keep their order, until [Client.NewSession].
 package causet
 
 import (
@@ -47,8 +47,21 @@ type line struct {
 	Call     int64  `json:"call"`
 	Return   *int64 `json:"return,omitempty"`
 	Status   string `json:"status"`
-	// Only the first line states the unit of all times.
+	Promise  string `json:"promise,omitempty"`
+	Server   string `json:"server,omitempty"`
+	Error    string `json:"error,omitempty"`
+	// Only the first line states the unit of all times, and that a recorder wrote the file, so that a struct or a map
+	// is read as a value.
 	TimeUnit string `json:"time_unit,omitempty"`
+	Recorder string `json:"recorder,omitempty"`
+}
+
+// faultLine is a fault in the format jsonl. It has no return while it is active.
+type faultLine struct {
+	Process string `json:"process"`
+	Name    string `json:"f"`
+	Call    int64  `json:"call"`
+	Return  *int64 `json:"return,omitempty"`
 }
 
 // Recorder is the history of a test. Any goroutine may use it.
@@ -58,6 +71,7 @@ type Recorder struct {
 	mutex     sync.Mutex
 	clients   map[string]*Client
 	lines     []line
+	faults    []faultLine
 	lastNanos int64
 	// The first misuse or unrecordable value. A history with one is never written.
 	err error
@@ -73,7 +87,7 @@ func NewRecorder() *Recorder {
 func (r *Recorder) Client(name string) *Client {
 	r.mutex.Lock()
 	defer r.mutex.Unlock()
-	// Readers skip the operations of the nemesis, Jepsen's fault injector.
+	// Readers take the lines of the nemesis for faults, as in Jepsen.
 	if strings.Contains(name, "#") || name == "nemesis" || name == ":nemesis" {
 		r.refuse(fmt.Errorf("the name %q is reserved: a client is not called nemesis, and has no # in its name", name))
 	}
@@ -84,27 +98,65 @@ func (r *Recorder) Client(name string) *Client {
 	return r.clients[name]
 }
 
+// Fault records that a fault, such as "kill the primary", is active until end is called. Inject and repair it in
+// between. Faults may overlap. Only the first call of end counts, so it can also be deferred.
+func (r *Recorder) Fault(name string) (end func()) {
+	r.mutex.Lock()
+	defer r.mutex.Unlock()
+	r.refuse(checkText(name))
+	index := len(r.faults)
+	r.faults = append(r.faults, faultLine{Process: "nemesis", Name: name, Call: r.tick()})
+
+	return func() {
+		r.mutex.Lock()
+		defer r.mutex.Unlock()
+		if r.faults[index].Return == nil {
+			now := r.tick()
+			r.faults[index].Return = &now
+		}
+	}
+}
+
 // Write writes the history so far in the format jsonl. Calls that are still open have an unknown outcome in it. It
 // writes nothing if a client was misused or a value could not be recorded.
 func (r *Recorder) Write(to io.Writer) error {
 	r.mutex.Lock()
-	lines, err := append([]line(nil), r.lines...), r.err
+	lines, faults, err := append([]line(nil), r.lines...), append([]faultLine(nil), r.faults...), r.err
 	r.mutex.Unlock()
 	if err != nil {
 		return fmt.Errorf("the recording is incomplete: %w", err)
 	}
-	if len(lines) > 0 {
-		lines[0].TimeUnit = "ns"
-	}
+
 	buffered := bufio.NewWriter(to)
 	encoder := json.NewEncoder(buffered)
 	encoder.SetEscapeHTML(false)
-	for i := range lines {
-		if err := encoder.Encode(&lines[i]); err != nil {
+	for _, entry := range inFileOrder(lines, faults) {
+		if err := encoder.Encode(entry); err != nil {
 			return err
 		}
 	}
 	return buffered.Flush()
+}
+
+// inFileOrder merges operations and faults by their calls, and marks the first line. Readers recognize the format by
+// that line, so it is an operation even if a fault began earlier.
+func inFileOrder(lines []line, faults []faultLine) []any {
+	if len(lines) == 0 {
+		return nil
+	}
+	lines[0].TimeUnit, lines[0].Recorder = "ns", "causet"
+
+	entries := []any{&lines[0]}
+	for i := 1; i < len(lines); i++ {
+		for len(faults) > 0 && faults[0].Call < lines[i].Call {
+			entries, faults = append(entries, faults[0]), faults[1:]
+		}
+		entries = append(entries, &lines[i])
+	}
+	for _, fault := range faults {
+		entries = append(entries, fault)
+	}
+	return entries
 }
 
 // WriteFile is Write to a new file, which it removes after an error.
@@ -154,15 +206,19 @@ type Client struct {
 //
 // After an error other than [ErrNotApplied], a panic or runtime.Goexit (as in t.Fatal), the outcome is unknown.
 func (c *Client) Do(function string, key, input any, request func() (output any, err error)) (any, error) {
-	call := c.Invoke(function, key, input)
-	defer call.Unknown()
-	output, err := request()
-	if err == nil {
-		call.OK(output)
-	} else if errors.Is(err, ErrNotApplied) {
-		call.Fail()
+	return c.Invoke(function, key, input).Do(request)
+}
+
+// NewSession continues as a new process, such as "ann#2", after the client reconnected or its session expired. The new
+// session holds none of the old one's locks, and need not see what that one wrote or read. No call may be open.
+func (c *Client) NewSession() {
+	r := c.recorder
+	r.mutex.Lock()
+	defer r.mutex.Unlock()
+	if c.open != nil {
+		r.refuse(fmt.Errorf("client %s begins a new session while a call is open; end that first", c.name))
 	}
-	return output, err
+	c.incarnation++
 }
 
 // Invoke records a call; send the request afterwards. If the call is never ended, its outcome is unknown.
@@ -174,7 +230,6 @@ func (c *Client) Invoke(function string, key, input any) *Call {
 	r.refuse(err)
 	if c.open != nil {
 		c.open.state = overtaken
-		c.incarnation++
 	}
 	entry.Process, entry.Call = processName(c.name, c.incarnation), r.tick()
 	c.open = &Call{client: c, index: len(r.lines)}
@@ -220,6 +275,51 @@ type Call struct {
 	state  callState
 }
 
+// Promise records the property that this operation must satisfy, such as "sequential", and returns the call.
+func (c *Call) Promise(property string) *Call {
+	return c.annotate(func(entry *line) { entry.Promise = property })
+}
+
+// ServedBy records the server that answered, and returns the call.
+func (c *Call) ServedBy(server string) *Call {
+	return c.annotate(func(entry *line) { entry.Server = server })
+}
+
+// WithError records why the operation failed or has an unknown outcome, and returns the call, which it does not end.
+// An operation that succeeds has no error.
+func (c *Call) WithError(err error) *Call {
+	if err == nil {
+		return c
+	}
+	text := err.Error()
+	return c.annotate(func(entry *line) {
+		if entry.Status != statusWords[OK] {
+			entry.Error = text
+		}
+	})
+}
+
+func (c *Call) annotate(change func(*line)) *Call {
+	r := c.client.recorder
+	r.mutex.Lock()
+	defer r.mutex.Unlock()
+	change(&r.lines[c.index])
+	return c
+}
+
+// Do runs request, ends the call as [Client.Do] does, and returns what request returns.
+func (c *Call) Do(request func() (output any, err error)) (any, error) {
+	defer c.Unknown()
+	output, err := request()
+	c.WithError(err)
+	if err == nil {
+		c.OK(output)
+	} else if errors.Is(err, ErrNotApplied) {
+		c.Fail()
+	}
+	return output, err
+}
+
 // OK records that the operation happened and returned this output.
 func (c *Call) OK(output any) { c.end(OK, output) }
 
@@ -239,7 +339,6 @@ func (c *Call) end(status Status, output any) {
 	switch {
 	case c.state == open && status == Unknown:
 		c.state, c.client.open = givenUp, nil
-		c.client.incarnation++
 	case c.state == givenUp || status == Unknown:
 	case c.state == overtaken:
 		r.refuse(fmt.Errorf("client %s made another call during %s; give each goroutine its own client",
@@ -251,6 +350,9 @@ func (c *Call) end(status Status, output any) {
 	default:
 		now := r.tick()
 		entry.Output, entry.Return, entry.Status = output, &now, statusWords[status]
+		if status == OK {
+			entry.Error = ""
+		}
 		c.state, c.client.open = returned, nil
 	}
 }

@@ -5,6 +5,7 @@ import (
 	"causet/internal/command"
 	"context"
 	"encoding/json"
+	"errors"
 	"fmt"
 	"math"
 	"math/big"
@@ -100,7 +101,7 @@ func TestOnlyACertainErrorIsAFailure(t *testing.T) {
 		return recorder
 	}
 	timedOut, refused := record(context.DeadlineExceeded), record(fmt.Errorf("read-only: %w", ErrNotApplied))
-	expectOutcomes(t, timedOut, "ann ok, ann info, ann#2 ok, ann#2 ok")
+	expectOutcomes(t, timedOut, "ann ok, ann info, ann ok, ann ok")
 	expect(t, timedOut, "")
 	expectOutcomes(t, refused, "ann ok, ann fail, ann ok, ann ok")
 	expect(t, refused, "got violated")
@@ -124,7 +125,7 @@ func TestPanicsAndAbandonedCallsAreUnknown(t *testing.T) {
 	late.OK(nil)
 	ann.Invoke("get", "x", nil).OK(2)
 	ann.Invoke("get", "x", nil)
-	expectOutcomes(t, recorder, "ann info, ann#2 info, ann#3 info, ann#4 info, ann#5 ok, ann#5 info")
+	expectOutcomes(t, recorder, "ann info, ann info, ann info, ann info, ann ok, ann info")
 	expect(t, recorder, "")
 }
 
@@ -198,6 +199,10 @@ func TestMisuseFailsTheTest(t *testing.T) {
 			call := r.Client("ann").Invoke("get", "x", nil)
 			call.Fail()
 			call.OK(nil)
+		},
+		"new session while a call is open": func(r *Recorder) {
+			r.Client("ann").Invoke("get", "x", nil)
+			r.Client("ann").NewSession()
 		},
 		`"nemesis" is reserved`: func(r *Recorder) { r.Client("nemesis") },
 		`"ann#2" is reserved`:   func(r *Recorder) { r.Client("ann#2") },
@@ -310,4 +315,92 @@ func TestReportsHaveAUnitOfTime(t *testing.T) {
 	recorder.Client("ann").Invoke("put", "x", 2).OK(nil)
 	recorder.Client("bob").Invoke("get", "x", nil).OK(1)
 	expect(t, recorder, "had completed 1 ns earlier")
+}
+
+func TestASessionSurvivesATimeoutUntilANewOneBegins(t *testing.T) {
+	record := func(reconnects bool) *Recorder {
+		recorder := NewRecorder()
+		ann := recorder.Client("ann")
+		ann.Invoke("put", "x", 1).OK(nil)
+		ann.Invoke("put", "x", 2).OK(nil)
+		ann.Invoke("get", "x", nil).OK(2)
+		ann.Invoke("get", "x", nil).Unknown()
+		if reconnects {
+			ann.NewSession()
+		}
+		ann.Invoke("get", "x", nil).OK(1)
+		return recorder
+	}
+	expect(t, record(false), "got violated", "--property", "read-your-writes")
+	expectOutcomes(t, record(true), "ann ok, ann ok, ann ok, ann info, ann#2 ok")
+	expect(t, record(true), "", "--property", "read-your-writes")
+}
+
+func TestTheFileHasFaultsPromisesServersAndErrors(t *testing.T) {
+	recorder := NewRecorder()
+	recorder.elapsed = func() time.Duration { return 0 }
+	ann := recorder.Client("ann")
+
+	end := recorder.Fault("kill")
+	ann.Invoke("put", "x", 1).WithError(errors.New("retried")).OK(nil)
+	ann.Do("put", "x", 2, func() (any, error) { return nil, context.DeadlineExceeded })
+	end()
+	end()
+	recorder.Fault("pause")
+	ann.Invoke("put", "x", 3).ServedBy("n1").WithError(errors.New("read-only")).Fail()
+	ann.Invoke("get", "x", nil).Promise("sequential").ServedBy("n2").Do(func() (any, error) { return 1, nil })
+	recorder.Fault("last")
+
+	want := `{"process":"ann","f":"put","key":"x","input":1,"call":2,"return":3,"status":"ok","time_unit":"ns","recorder":"causet"}
+{"process":"nemesis","f":"kill","call":1,"return":5}
+{"process":"ann","f":"put","key":"x","input":2,"call":4,"status":"info","error":"context deadline exceeded"}
+{"process":"nemesis","f":"pause","call":6}
+{"process":"ann","f":"put","key":"x","input":3,"call":7,"return":8,"status":"fail","server":"n1","error":"read-only"}
+{"process":"ann","f":"get","key":"x","input":null,"output":1,"call":9,"return":10,"status":"ok","promise":"sequential","server":"n2"}
+{"process":"nemesis","f":"last","call":11}
+`
+	var written bytes.Buffer
+	if err := recorder.Write(&written); err != nil || written.String() != want {
+		t.Errorf("%v:\n%s", err, &written)
+	}
+
+	expect(t, recorder, "got unknown")
+	for value := 10; value < 30; value++ {
+		ann.Invoke("put", "x", value).OK(nil)
+		ann.Invoke("get", "x", nil).OK(value)
+	}
+	expect(t, recorder, "")
+}
+
+func TestAStructIsAValue(t *testing.T) {
+	recorder := NewRecorder()
+	recorder.Client("ann").Invoke("put", "x", struct{ N int }{1}).OK(nil)
+	recorder.Client("bob").Invoke("get", "x", nil).OK(nil)
+	expect(t, recorder, "got violated")
+}
+
+func TestAnAssertionThatNamesTheConfigurationUsesItsSuppressions(t *testing.T) {
+	t.Setenv("TMPDIR", t.TempDir())
+	recorder := NewRecorder()
+	ann := recorder.Client("ann")
+	ann.Invoke("put", "x", 1).OK(nil)
+	ann.Invoke("put", "x", 2).OK(nil)
+	ann.Invoke("get", "x", nil).OK(2)
+	ann.Invoke("get", "x", nil).OK(1)
+
+	config := filepath.Join(t.TempDir(), "causet.toml")
+	for anomaly, want := range map[string]string{"stale-read": "", "lost-update": "stale read of"} {
+		suppression := fmt.Sprintf("[[suppress]]\nrule = \"linearizable\"\nanomaly = %q\nreason = \"known\"\n", anomaly)
+		if err := os.WriteFile(config, []byte(suppression), 0o600); err != nil {
+			t.Fatal(err)
+		}
+		for _, flags := range [][]string{{"--config", config}, {"--config=" + config}} {
+			seen := new(log)
+			recorder.AssertHolds(seen, flags...)
+			if (seen.failures == "") != (want == "") || !strings.Contains(seen.failures, want) {
+				t.Errorf("%v with %v: got %q, want %q", anomaly, flags, seen.failures, want)
+			}
+		}
+		expect(t, recorder, "got violated", "--config", config)
+	}
 }

@@ -31,6 +31,12 @@ def test_recorded_after_the_check(causet_recorder):
     test_checked_by_the_test(causet_recorder)
     record_stale_read(causet_recorder)
 
+def test_checked_during_a_fault(causet_recorder):
+    with causet_recorder.fault("lag"):
+        for _ in range(10):
+            record_stale_read(causet_recorder)
+        causet_recorder.assert_holds(property="sequential")
+
 def test_ignored_report(causet_recorder):
     record_stale_read(causet_recorder)
     causet_recorder.check()
@@ -75,6 +81,7 @@ def test_a_history_is_checked_unless_the_test_did_it(tmp_path: Path) -> None:
         ["test_checked_by_the_test", "PASSED"],
         ["test_marker_beside_a_check", "FAILED"],
         ["test_recorded_after_the_check", "FAILED"],
+        ["test_checked_during_a_fault", "PASSED"],
         ["test_ignored_report", "FAILED"],
         ["test_nothing_recorded", "FAILED"],
         ["test_misspelled_option", "FAILED"],

@@ -87,3 +87,53 @@ def test_a_failed_assertion_names_its_unittest(tmp_path: Path, monkeypatch: pyte
     command = [causet.executable(), "gate", "--run", "--report=junit=junit", "--", sys.executable, "-m", "unittest"]
     assert subprocess.run(command, cwd=tmp_path, capture_output=True).returncode == 1
     assert "test_store.Store.test_it" in (tmp_path / "junit").read_text(encoding="utf-8")
+
+
+TWO_KEYS = """
+import os
+import pytest
+
+@pytest.mark.causet({options})
+def test_reads(causet_recorder):
+    ann = causet_recorder.client("ann")
+    for key in "xy":
+        for value in (1, 2):
+            with ann.call("put", key, value) as call:
+                call.ok()
+        with ann.call("get", key) as call:
+            call.ok(1 if key in os.environ["STALE_KEYS"] else 2)
+"""
+PYTEST = [sys.executable, "-m", "pytest", "-p", "no:cacheprovider"]
+
+
+def exit_code_of(command: list[str], folder: Path, stale_keys: str) -> int:
+    return subprocess.run(command, cwd=folder, env={**os.environ, "STALE_KEYS": stale_keys}).returncode
+
+
+def test_an_assertion_that_names_the_configuration_uses_its_baseline(tmp_path: Path) -> None:
+    test = tmp_path / "test_store.py"
+    test.write_text(TWO_KEYS.format(options='config="causet.toml", path="kv.jsonl"'))
+    (tmp_path / "causet.toml").write_text('[[check]]\ninputs = ["kv.jsonl"]\nmodel = "kv"\n')
+    gated = [causet.executable(), "gate", "--run", "--", *PYTEST]
+    assert exit_code_of(PYTEST, tmp_path, "x") == 1
+
+    subprocess.run([causet.executable(), "baseline", "write"], cwd=tmp_path, check=True)
+    assert exit_code_of(PYTEST, tmp_path, "x") == 0
+    assert exit_code_of(gated, tmp_path, "x") == 0
+    assert exit_code_of(PYTEST, tmp_path, "xy") == 1
+    assert exit_code_of(gated, tmp_path, "xy") == 1
+
+    test.write_text(TWO_KEYS.format(options='path="kv.jsonl"'))
+    assert exit_code_of(PYTEST, tmp_path, "x") == 1
+
+
+@pytest.mark.parametrize(("anomaly", "exit_code"), [("stale-read", 0), ("lost-update", 1)])
+def test_an_assertion_that_names_the_configuration_uses_its_suppressions(
+    tmp_path: Path, anomaly: str, exit_code: int
+) -> None:
+    (tmp_path / "test_store.py").write_text(TWO_KEYS.format(options='config="causet.toml"'))
+    suppression = f'[[suppress]]\nrule = "linearizable"\nanomaly = "{anomaly}"\nreason = "known"\n'
+    (tmp_path / "causet.toml").write_text(suppression)
+
+    assert exit_code_of(PYTEST, tmp_path, "xy") == exit_code
+    assert exit_code_of([causet.executable(), "gate", "--run", "--", *PYTEST], tmp_path, "xy") == exit_code

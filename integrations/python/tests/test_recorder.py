@@ -69,7 +69,7 @@ def test_a_write_that_raised_may_take_effect_later_and_a_failed_one_never(tmp_pa
         done(ann, "get", output=2)
         return recorder
 
-    assert outcomes(record(False), tmp_path) == ["ann ok", "ann info", "ann#2 ok", "ann#2 ok"]
+    assert outcomes(record(False), tmp_path) == ["ann ok", "ann info", "ann ok", "ann ok"]
     record(False).assert_holds()
     assert outcomes(record(True), tmp_path) == ["ann ok", "ann fail", "ann ok", "ann ok"]
     assert record(True).check().verdict == "violated"
@@ -101,7 +101,7 @@ def test_cancellation_and_timeouts_of_tasks_are_unknown(tmp_path: Path) -> None:
             call.ok("ann")
 
     asyncio.run(main())
-    assert outcomes(recorder, tmp_path) == ["ann info", "bob info", "bob#2 ok"]
+    assert outcomes(recorder, tmp_path) == ["ann info", "bob info", "bob ok"]
     recorder.assert_holds()
 
 
@@ -208,6 +208,17 @@ def retry(recorder: causet.Recorder) -> None:
             call.unknown()
 
 
+def new_session_in_a_call(recorder: causet.Recorder) -> None:
+    with recorder.client("ann").call("get"):
+        recorder.client("ann").new_session()
+
+
+def repeated_fault(recorder: causet.Recorder) -> None:
+    fault = recorder.fault("pause")
+    with fault, fault:
+        pass
+
+
 @pytest.mark.parametrize(
     ("misuse", "message"),
     [
@@ -215,6 +226,8 @@ def retry(recorder: causet.Recorder) -> None:
         (no_outcome, "has no outcome"),
         (two_outcomes, "is not open"),
         (retry, "used twice"),
+        (new_session_in_a_call, "new session while a call is open"),
+        (repeated_fault, "used twice"),
         (lambda recorder: recorder.client("ann").call("get").ok(1), "is not open"),
         (lambda recorder: recorder.client("nemesis"), "reserved"),
         (lambda recorder: recorder.client("ann#2"), "reserved"),
@@ -286,3 +299,113 @@ def test_a_kept_history_states_its_unit_of_time(tmp_path: Path, monkeypatch: pyt
     report = causet.check(tmp_path / "history.jsonl", model="kv", args=["--unknown-fields=deny"])
     with pytest.raises(AssertionError, match="had completed 1 ns earlier"):
         report.assert_holds()
+
+
+@pytest.mark.parametrize(
+    ("written", "read", "verdict"),
+    [
+        ([{"n": 1, "draft": True}, {"n": 2}], {"n": 2}, "holds"),
+        ([{"n": 1}], None, "violated"),
+        ([{"n": 1}, {"n": 2, "note": "a"}], {"n": 1}, "violated"),
+        ([{"value": 1, "note": "a"}], {"value": 1, "note": "a"}, "holds"),
+    ],
+)
+def test_a_dict_is_a_value(written: list[object], read: object, verdict: str) -> None:
+    recorder = causet.Recorder()
+    for value in written:
+        done(recorder.client("ann"), "put", value)
+    done(recorder.client("bob"), "get", output=read)
+    assert recorder.check().verdict == verdict
+
+
+def test_a_call_carries_its_server_and_its_error(tmp_path: Path) -> None:
+    recorder = causet.Recorder()
+    ann = recorder.client("ann")
+    done(ann, "put", 1)
+    with ann.call("put", "x", 2, server="n1") as call:
+        call.fail(error="not the primary")
+    with ann.call("put", "x", 3) as call:
+        call.unknown(error="no majority", server="n2")
+        call.ok(server="too late")
+    with pytest.raises(TimeoutError), ann.call("put", "x", 4, server="n3"):
+        raise TimeoutError("with details that vary")
+    with ann.call("get", "x", server="n1") as call:
+        call.ok(1, server="n2")
+
+    assert [(line["status"], line.get("server"), line.get("error")) for line in lines(recorder, tmp_path)] == [
+        ("ok", None, None),
+        ("fail", "n1", "not the primary"),
+        ("info", "n2", "no majority"),
+        ("info", "n3", "TimeoutError"),
+        ("ok", "n2", None),
+    ]
+    report = causet.check(tmp_path / "history.jsonl", args=["--unknown-fields=deny"])
+    assert (report.verdict, [remark for remark in report.remarks if remark.kind == "warning"]) == ("holds", [])
+
+
+@pytest.mark.parametrize(
+    ("promise", "verdict"), [("sequential", "holds"), ("linearizable", "violated"), (None, "violated")]
+)
+def test_a_stale_read_is_judged_by_its_own_promise(promise: str | None, verdict: str) -> None:
+    recorder = causet.Recorder()
+    ann, bob = recorder.client("ann"), recorder.client("bob")
+    done(ann, "put", 1)
+    done(ann, "put", 2)
+    done(ann, "get", output=2)
+    with bob.call("get", "x", promise=promise) as call:
+        call.ok(1)
+    assert recorder.check().verdict == verdict
+
+
+def write_and_read(client: causet.Client, values: range) -> None:
+    for value in values:
+        done(client, "put", value)
+        done(client, "get", output=value)
+
+
+def test_faults_follow_the_first_operation_in_the_order_of_their_calls(
+    tmp_path: Path, monkeypatch: pytest.MonkeyPatch
+) -> None:
+    monkeypatch.setattr(time, "monotonic_ns", lambda: 7)
+    recorder = causet.Recorder()
+    ann = recorder.client("ann")
+
+    async def pause() -> None:
+        async with recorder.fault("pause"):
+            done(ann, "get", output=1)
+
+    with recorder.fault("partition"):
+        assert lines(recorder, tmp_path) == []
+        done(ann, "put", 1)
+        asyncio.run(pause())
+        with pytest.raises(OSError, match="no such process"), recorder.fault("kill"):
+            raise OSError("no such process")
+        first, partition, paused, read, killed = lines(recorder, tmp_path)
+
+    assert (first["f"], first["time_unit"], first["recorder"], read["f"]) == ("put", "ns", "causet", "get")
+    assert partition == {"process": "nemesis", "f": "partition", "call": 1}
+    assert paused == {"process": "nemesis", "f": "pause", "call": 4, "return": 7}
+    assert killed == {"process": "nemesis", "f": "kill", "call": 8, "return": 9}
+
+
+def test_a_fault_after_which_nothing_succeeded_was_not_tested() -> None:
+    recorder = causet.Recorder()
+    ann = recorder.client("ann")
+    write_and_read(ann, range(20))
+    with recorder.fault("kill the primary"), ann.call("get", "x") as call:
+        call.fail(error="connection refused")
+    with pytest.raises(AssertionError, match=r"(?s)got unknown.*kill the primary"):
+        recorder.assert_holds()
+
+    write_and_read(ann, range(20, 40))
+    recorder.assert_holds()
+
+
+def test_a_counterexample_shows_its_fault() -> None:
+    recorder = causet.Recorder()
+    ann = recorder.client("ann")
+    write_and_read(ann, range(2))
+    with recorder.fault("kill the primary"):
+        done(ann, "get", output=0)
+    with pytest.raises(AssertionError, match=r"(?s)got violated.*kill the primary"):
+        recorder.assert_holds()

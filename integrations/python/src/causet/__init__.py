@@ -7,7 +7,7 @@ and `instrument_redis` the commands and results of Redis clients.
 
 from causet._command import CausetError, analyze, check, executable
 from causet._databases import instrument_databases
-from causet._recorder import Call, Client, Recorder
+from causet._recorder import Call, Client, Fault, Recorder
 from causet._redis import instrument_redis
 from causet._report import (
     Cause,
@@ -38,6 +38,7 @@ __all__ = [
     "Client",
     "Conclusion",
     "Counterexample",
+    "Fault",
     "Finding",
     "Level",
     "Operation",

@@ -31,7 +31,7 @@ def settle_failures(*, were_expected: bool) -> None:
                 os.remove(path)
 
 
-def _current_test() -> str:
+def current_test() -> str:
     """The name that pytest or unittest gives the running test."""
     if test := os.environ.get("PYTEST_CURRENT_TEST"):
         return test.removesuffix(" (call)")
@@ -51,7 +51,7 @@ def _tell(report: Report, field: str) -> str | None:
     if not directory:
         return None
 
-    assertion = {"test": _current_test(), field: report.json["results"], "remarks": report.json.get("remarks", [])}
+    assertion = {"test": current_test(), field: report.json["results"], "remarks": report.json.get("remarks", [])}
     # A container may have the variable without the directory. The gate then says that it saw no history.
     with contextlib.suppress(OSError), tempfile.NamedTemporaryFile("w", dir=directory, delete=False) as file:
         json.dump(assertion, file)

@@ -20,19 +20,20 @@ from causet._command import StrPath, check
 from causet._report import Report
 from causet._values import RecordingError, encode
 
-# Readers skip the operations of these processes, as Jepsen's fault injectors.
+# Readers take the lines of these processes for faults, as in Jepsen.
 _RESERVED_NAMES = ("nemesis", ":nemesis")
-_UNKNOWN = '"status":"info"'
-# The first line states the unit of all times in this field.
-_UNIT_FIELD = "time_unit"
+# The first line states the unit of all times, and that a recorder wrote the file, so that a dict is read as a value.
+_FILE_FIELDS = {"time_unit": "ns", "recorder": "causet"}
 
 
 @dataclass(slots=True)
 class _Line:
-    """The fields of an operation as JSON text."""
+    """An operation or a fault. Each part is JSON text with a comma before every field but the line's first."""
 
     call: str
-    outcome: str = _UNKNOWN
+    outcome: str = ""
+    server: str = ""
+    is_fault: bool = False
 
 
 class Recorder:
@@ -66,14 +67,16 @@ class Recorder:
                 self._clients[name] = Client(self, name)
             return self._clients[name]
 
+    def fault(self, name: str) -> "Fault":
+        """A fault, such as "kill the primary", for `with` or `async with`. Inject and repair it inside the block."""
+        return Fault(self, name)
+
     def write(self, path: StrPath) -> None:
         """Writes the history so far in the format `jsonl`. Calls that are still open have an unknown outcome in it."""
         with self._lock:
             if self._first_error is not None:
                 raise RecordingError(f"the recording is incomplete: {self._first_error}") from self._first_error
-            fields = [f"{line.call},{line.outcome}" for line in self._lines]
-        if fields:
-            fields[0] += f',"{_UNIT_FIELD}":"ns"'
+            fields = self._fields_of_lines()
         Path(path).parent.mkdir(parents=True, exist_ok=True)
         with open(path, "w", encoding="utf-8", newline="\n") as file:
             file.writelines(f"{{{line}}}\n" for line in fields)
@@ -102,7 +105,7 @@ class Recorder:
                 timeout=timeout,
                 config=config,
                 # An older command would warn of a field that it does not know.
-                args=[f"--ignore-field={_UNIT_FIELD}", *args],
+                args=[*(f"--ignore-field={name}" for name in _FILE_FIELDS), *args],
             )
 
     def assert_holds(
@@ -117,8 +120,14 @@ class Recorder:
         args: Sequence[str] = (),
         path: StrPath | None = None,
     ) -> None:
-        """Checks the history, and raises `AssertionError` with the counterexample; see `Report.assert_holds`."""
+        """Checks the history, and raises `AssertionError` with the counterexample; see `Report.assert_holds`.
+
+        With `config`, it also passes if the baseline and the suppressions of that `causet.toml` accept every violation.
+        """
         __tracebackhide__ = True
+        if config is not None:
+            args = [f"--assertion={_gate.current_test()}", *args]
+
         last_ns = self._last_ns
         report = self.check(
             model=model,
@@ -132,7 +141,10 @@ class Recorder:
         )
         self._asserted_ns = last_ns
         try:
-            report.assert_holds()
+            if config is None:
+                report.assert_holds()
+            else:
+                report._assert_accepted()
         except AssertionError:
             _gate.tell_failure(report)
             raise
@@ -141,6 +153,18 @@ class Recorder:
     def _is_asserted(self) -> bool:
         """Whether nothing happened since the last `assert_holds`. The result of a `check` may have been ignored."""
         return self._asserted_ns == self._last_ns and self._first_error is None
+
+    def _fields_of_lines(self) -> list[str]:
+        """The text of each line without its braces. The caller holds the lock."""
+        first_operation = next((index for index, line in enumerate(self._lines) if not line.is_fault), None)
+        if first_operation is None:
+            return []
+
+        fields = [line.call + line.server + line.outcome for line in self._lines]
+        # Readers recognize the format by the first line, so that must be an operation even if a fault began earlier.
+        first = fields.pop(first_operation)
+        first += "".join(self._field(name, text) for name, text in _FILE_FIELDS.items())
+        return [first, *fields]
 
     @contextlib.contextmanager
     def _file(self, path: StrPath | None) -> Iterator[StrPath]:
@@ -163,6 +187,16 @@ class Recorder:
             self._first_error = self._first_error or error
             raise
 
+    def _field(self, name: str, text: object) -> str:
+        """An optional field with the comma before it."""
+        if text is None:
+            return ""
+        return f',"{name}":{self._encode(str(text))}'
+
+    def _refuse_other_process(self) -> None:
+        if os.getpid() != self._pid:
+            self._refuse("the recorder belongs to another process, which would never see this call; use threads")
+
     def _refuse(self, message: str) -> NoReturn:
         error = RecordingError(message)
         self._first_error = self._first_error or error
@@ -172,44 +206,74 @@ class Recorder:
 class Client:
     """A session that makes one call at a time; see `Recorder.client`.
 
-    After a call with an unknown outcome it goes on as a new process, `ann#2`, since that call may still take effect.
+    A call with an unknown outcome may take effect at any later time, but it does not end the session: the client's
+    completed operations keep their order.
     """
 
     def __init__(self, recorder: Recorder, name: str) -> None:
         self._recorder = recorder
         self._name = name
-        self._incarnation = 1
+        self._session = 1
         self._has_open_call = False
 
-    def call(self, function: str, key: object = None, input: object = None) -> "Call":
-        """An operation, for `with` or `async with`. Send the request inside the block."""
-        return Call(self, function, key, input)
+    def call(
+        self,
+        function: str,
+        key: object = None,
+        input: object = None,
+        *,
+        promise: str | None = None,
+        server: str | None = None,
+    ) -> "Call":
+        """An operation, for `with` or `async with`. Send the request inside the block.
+
+        `promise` is the property that this operation must satisfy, such as "sequential". `server` is the server that
+        gets the request; the outcome can name another.
+        """
+        return Call(self, function, key, input, promise, server)
+
+    def new_session(self) -> None:
+        """Continues as a new process, such as `ann#2`, after the client reconnected or its session expired.
+
+        The new session holds none of the old one's locks, and need not see what that one wrote or read.
+        """
+        with self._recorder._lock:
+            if self._has_open_call:
+                self._recorder._refuse(f"client {self._name} begins a new session while a call is open; end that first")
+            self._session += 1
 
     def _process(self) -> str:
-        return self._name if self._incarnation == 1 else f"{self._name}#{self._incarnation}"
+        return self._name if self._session == 1 else f"{self._name}#{self._session}"
 
 
 class Call:
     """An operation that begins with its block, and ends with `ok`, `fail` or `unknown`.
 
-    If an exception leaves the block before that, including a timeout or a cancellation, the outcome is unknown. Leaving
-    it otherwise without an outcome is a `RecordingError`: a read without its result would test nothing.
+    If an exception leaves the block before that, including a timeout or a cancellation, the outcome is unknown, and the
+    name of the exception's type is the error. Leaving it otherwise without an outcome is a `RecordingError`: a read
+    without its result would test nothing.
     """
 
-    def __init__(self, client: Client, function: str, key: object, input: object) -> None:
+    def __init__(
+        self, client: Client, function: str, key: object, input: object, promise: str | None, server: str | None
+    ) -> None:
         self._client = client
         self._recorder = client._recorder
         self._function = function
         self._key = key
         self._input = input
+        self._promise = promise
+        self._server = server
         self._line: _Line | None = None
         self._is_open = False
+        self._was_given_up = False
 
     def __enter__(self) -> "Call":
         client, recorder = self._client, self._recorder
-        if os.getpid() != recorder._pid:
-            recorder._refuse("the recorder belongs to another process, which would never see this call; use threads")
+        recorder._refuse_other_process()
         function, key, input = map(recorder._encode, (self._function, self._key, self._input))
+        promise, server = recorder._field("promise", self._promise), recorder._field("server", self._server)
+
         with recorder._lock:
             if self._line is not None:
                 recorder._refuse(f"the call of {self._function} is used twice; each attempt is a call of its own")
@@ -218,10 +282,10 @@ class Call:
                     f"client {client._name} calls {self._function} while its previous call is open; "
                     "give each thread or task its own client"
                 )
+
             process = recorder._encode(client._process())
-            self._line = _Line(
-                f'"process":{process},"f":{function},"key":{key},"input":{input},"call":{recorder._tick()}'
-            )
+            call = f'"process":{process},"f":{function},"key":{key},"input":{input}{promise},"call":{recorder._tick()}'
+            self._line = _Line(call, outcome=',"status":"info"', server=server)
             recorder._lines.append(self._line)
             client._has_open_call = self._is_open = True
         return self
@@ -232,7 +296,7 @@ class Call:
         with self._recorder._lock:
             if not self._is_open:
                 return
-            self.unknown()
+            self.unknown(error=None if kind is None else kind.__name__)
         if kind is None:
             self._recorder._refuse(
                 f"the call of {self._function} has no outcome; end it with ok(), fail() or unknown()"
@@ -246,27 +310,75 @@ class Call:
     ) -> None:
         self.__exit__(kind, error, traceback)
 
-    def ok(self, output: object = None) -> None:
-        """The operation happened and returned this."""
-        self._end(f'"output":{self._recorder._encode(output)},"status":"ok"')
+    def ok(self, output: object = None, *, server: str | None = None) -> None:
+        """The operation happened and returned this. `server` is the server that answered."""
+        self._end("ok", f',"output":{self._recorder._encode(output)}', server)
 
-    def fail(self) -> None:
+    def fail(self, *, error: str | None = None, server: str | None = None) -> None:
         """The operation certainly did not happen and never will, as when the server refused it. Not for timeouts."""
-        self._end('"status":"fail"')
+        self._end("fail", self._recorder._field("error", error), server)
 
-    def unknown(self) -> None:
+    def unknown(self, *, error: str | None = None, server: str | None = None) -> None:
         """The operation may have happened, or may still happen."""
-        self._end(_UNKNOWN)
+        self._end("info", self._recorder._field("error", error), server)
 
-    def _end(self, outcome: str) -> None:
-        with self._recorder._lock:
-            line = self._line
-            if line is not None and not self._is_open and line.outcome == _UNKNOWN:
+    def _end(self, status: str, result: str, server: str | None) -> None:
+        recorder = self._recorder
+        server_field = recorder._field("server", server)
+
+        with recorder._lock:
+            if self._was_given_up:
                 return  # A response after the client gave up; `unknown` allows for it.
+            line = self._line
             if line is None or not self._is_open:
-                self._recorder._refuse(f"the call of {self._function} is not open; end it once, inside its block")
-            if outcome == _UNKNOWN:
-                self._client._incarnation += 1
+                recorder._refuse(f"the call of {self._function} is not open; end it once, inside its block")
+
+            line.server = server_field or line.server
+            line.outcome = f'{result},"status":"{status}"'
+            if status == "info":
+                self._was_given_up = True
             else:
-                line.outcome = f'"return":{self._recorder._tick()},{outcome}'
+                line.outcome = f',"return":{recorder._tick()}{line.outcome}'
             self._client._has_open_call = self._is_open = False
+
+
+class Fault:
+    """A fault that is active during its block; see `Recorder.fault`. Faults may overlap."""
+
+    def __init__(self, recorder: Recorder, name: str) -> None:
+        self._recorder = recorder
+        self._name = name
+        self._line: _Line | None = None
+
+    def __enter__(self) -> None:
+        recorder = self._recorder
+        recorder._refuse_other_process()
+        name = recorder._field("f", str(self._name))
+
+        with recorder._lock:
+            if self._line is not None:
+                recorder._refuse(f"the fault {self._name!r} is used twice; call fault() for each injection")
+            self._line = _Line(f'"process":"nemesis"{name},"call":{recorder._tick()}', is_fault=True)
+            recorder._lines.append(self._line)
+
+    def __exit__(
+        self, kind: type[BaseException] | None, error: BaseException | None, traceback: TracebackType | None
+    ) -> None:
+        recorder = self._recorder
+        with recorder._lock:
+            if self._line is None:
+                recorder._refuse(f"the fault {self._name!r} ends before it began")
+            was_asserted = recorder._is_asserted()
+            self._line.outcome = f',"return":{recorder._tick()}'
+
+            # An assertion inside the block has seen every operation, so the fixture need not check them again.
+            if was_asserted:
+                recorder._asserted_ns = recorder._last_ns
+
+    async def __aenter__(self) -> None:
+        self.__enter__()
+
+    async def __aexit__(
+        self, kind: type[BaseException] | None, error: BaseException | None, traceback: TracebackType | None
+    ) -> None:
+        self.__exit__(kind, error, traceback)

@@ -198,9 +198,21 @@ class Report:
         __tracebackhide__ = True
         if self.verdict != "holds":
             raise AssertionError(f"expected the verdict holds, got {self.verdict}:\n{self.text}")
+        self._warn()
+
+    def _assert_accepted(self) -> None:
+        """`assert_holds` after `check --assertion`, where only the exit code says whether a violation is known."""
+        __tracebackhide__ = True
+        if self.exit_code != 0:
+            raise AssertionError(
+                f"expected the verdict holds or only known violations, got {self.verdict}:\n{self.text}"
+            )
+        self._warn()
+
+    def _warn(self) -> None:
         for remark in self.remarks:
             if remark.kind == "warning":
-                warnings.warn(f"{remark.input}: {remark.text}", CausetWarning, stacklevel=2)
+                warnings.warn(f"{remark.input}: {remark.text}", CausetWarning, stacklevel=3)
 
 
 def parse(document: Mapping[str, Any], text: str, exit_code: int) -> Report:
