@@ -49,6 +49,9 @@ doubts! {
     NothingTested = "nothing-tested",
         "No result could have been wrong, or no write succeeded and every read found nothing.",
         answer: "record writes that succeed, and reads that return";
+    UntestedFault = "untested-fault",
+        "Too few operations succeeded during or after a fault that the test has marked.",
+        answer: "let the clients go on until the system works again";
     EqualTimes = "equal-times",
         "The property is about real time, but all calls and returns have the same time.",
         answer: "record the times, or name a property without real time, such as `sequential` or `serializable`";
@@ -79,6 +82,9 @@ doubts! {
     HiddenAnomalies = "hidden-anomalies",
         "The search behind an accepted anomaly has stopped, so that anomaly may hide another.",
         answer: "record shorter histories, or let `fail-on = \"violated\"` in the [[check]] accept that";
+    GroupEntry = "group-entry",
+        "An entry of the baseline names all keys that listings or transactions join, so it would accept new faults on any of them.",
+        answer: "`causet baseline update` narrows it to the keys whose results are wrong now";
     Retries = "retries",
         "Only retries of commands, or writes that are not recorded, explain a key.",
         answer: "`lenient` accepts that";

@@ -46,6 +46,8 @@ pub struct Measure {
 pub struct Counterexample {
     /// The object; [`Value::Nil`] if there is only one.
     pub partition: Value,
+    /// If listings or transactions join the keys of the object: those whose results are wrong, in ascending order.
+    pub wrong_keys: Vec<Value>,
     /// The operations that together violate the property, whatever order the others took (indices into the history, by
     /// call). They also violate it as a separate history. If the violation could not be reduced to a few, these are only
     /// some of them.

@@ -61,13 +61,16 @@ impl ModelArguments {
         words(single.into_iter().chain(self.model_option.iter().map(|option| ("model-option", Some(option.clone())))))
     }
 
-    /// The request with the model and its options. Without a model here, that of the request stays.
+    /// The request with the model and its options. What is not given here stays as it is in the request.
     pub(in crate::cli) fn apply(
         &self,
         mut request: CheckOptions,
         reporting: &Reporting,
     ) -> Result<CheckOptions, String> {
-        request.model_options = self.model_option.iter().map(|text| option(text)).collect::<Result<_, _>>()?;
+        let given: Vec<_> = self.model_option.iter().map(|text| option(text)).collect::<Result<_, _>>()?;
+        request.model_options.retain(|(name, _)| given.iter().all(|(own, _)| own != name));
+        request.model_options.extend(given);
+
         let mut program = match (self.model.as_deref(), self.model_command.as_deref()) {
             (Some(path), _) if ModelProgram::is_python(path) => ModelProgram::python(path),
             (_, Some("-")) if reporting.uses_standard_output() => {

@@ -13,6 +13,11 @@ fn guesses_that_must_not_accuse() {
 }
 
 #[test]
+fn logs_of_object_stores() {
+    run("objects");
+}
+
+#[test]
 fn sentences_that_depend_on_facts() {
     run("refuted");
 }

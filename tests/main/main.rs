@@ -39,6 +39,7 @@ mod keyed;
 mod killed_servers;
 #[path = "../kit/mod.rs"]
 mod kit;
+mod known_bugs;
 mod laws;
 mod levels;
 mod licenses;

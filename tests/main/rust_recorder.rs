@@ -90,3 +90,35 @@ fn maps_that_json_would_make_equal_are_rejected() {
     client.invoke("get", "x", ()).ok(std::collections::BTreeMap::from([("1", 2)]));
     let _ = recorder.json_lines();
 }
+
+#[test]
+fn the_command_reads_faults_promises_and_documents() {
+    let record = |reads_after: usize, last: i64| {
+        let recorder = HistoryRecorder::new();
+        let ann = recorder.client("ann");
+        let document = |n: i64| Value::map([("n".into(), Value::Int(n))]);
+        ann.invoke("put", "x", Value::map([("draft".into(), Value::Bool(true))])).ok(());
+        ann.invoke("put", "x", document(1)).ok(());
+
+        let fault = recorder.fault("kill the primary");
+        let mut put = ann.invoke("put", "x", document(2));
+        put.error("connection reset");
+        drop(put);
+        drop(fault);
+        for _ in 0..reads_after {
+            let mut get = ann.invoke("get", "x", ()).promise("sequential");
+            get.served_by("n2");
+            get.ok(document(2));
+        }
+        ann.invoke("get", "x", ()).promise("sequential").ok(document(last));
+        Desk::with(&[("h.jsonl", recorder.json_lines())])
+    };
+
+    let counts = "fault 1, kill the primary: 0 operations succeeded during it, and 5 after it";
+    record(4, 2).run("check h.jsonl").exits(0).says(counts);
+    record(3, 2).run("check h.jsonl").exits(3).says("untested-fault");
+    let report = record(4, 1).run("check h.jsonl --json").exits(1).json();
+    let results = report["results"].as_array().unwrap();
+    let violated = results.iter().find(|result| result["verdict"] == "violated").unwrap();
+    assert_eq!(violated["counterexamples"][0]["faults"][0]["kind"], "kill the primary");
+}

@@ -349,6 +349,25 @@ impl HistoryBuilder {
         self.history.initial = Some(value);
     }
 
+    /// See [`History::has_whole_values`].
+    #[doc(hidden)]
+    pub fn set_whole_values(&mut self, has_whole_values: bool) {
+        self.history.has_whole_values = has_whole_values;
+    }
+
+    /// Adds a fault that the test has marked, on the clock of the operations.
+    #[doc(hidden)]
+    pub fn mark_fault(&mut self, fault: super::MarkedFault) {
+        let faults = &mut self.history.faults;
+        faults.insert(faults.partition_point(|known| known.start <= fault.start), fault);
+    }
+
+    /// A position between the events so far and the next one.
+    pub(crate) fn moment(&mut self) -> i64 {
+        self.events += 1;
+        self.events
+    }
+
     /// What the input leaves open.
     #[doc(hidden)]
     pub fn unstated_mut(&mut self) -> &mut super::Unstated {

@@ -10,6 +10,8 @@ pub mod commands;
 mod declaration;
 #[doc(hidden)]
 pub mod digests;
+mod faults;
+mod forget;
 mod numbers;
 mod operation;
 mod ordering;
@@ -23,6 +25,8 @@ mod value;
 pub use builder::{Complete, Completion, HistoryBuilder, Malformed};
 #[doc(hidden)]
 pub use declaration::Declaration;
+#[doc(hidden)]
+pub use faults::{FaultTally, MarkedFault, Success, Successes};
 pub(crate) use numbers::Numbers;
 pub use operation::{OPEN, Operation, Status};
 #[doc(hidden)]
@@ -34,6 +38,7 @@ pub(crate) use steps::{
 pub(crate) use ties::LineOrder;
 pub use value::{Float, Value};
 
+use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
 
 /// A list of distinct names, addressed by index.
@@ -115,6 +120,11 @@ pub struct History {
     inferred: Vec<bool>,
     line_order: ties::LineOrderCache,
     steps: Arc<Steps>,
+    /// By operation: see [`History::forget_reads`].
+    forgotten: BTreeMap<u32, BTreeSet<Value>>,
+    /// See [`History::has_whole_values`].
+    has_whole_values: bool,
+    faults: Vec<MarkedFault>,
 }
 
 /// A correction of more than 18 years could overflow.
@@ -213,26 +223,6 @@ impl History {
     #[must_use]
     pub(crate) fn with_steps(&self, steps: Steps) -> Self {
         Self { steps: Arc::new(steps), ..self.clone() }
-    }
-
-    /// Forgets the outcomes of some successful operations, as if they had timed out. That never adds a violation.
-    #[doc(hidden)]
-    pub fn forget_outcomes(&mut self, indices: impl IntoIterator<Item = u32>) {
-        for index in indices {
-            let operation = &mut self.all[index as usize];
-            if operation.status == Status::Ok {
-                operation.status = Status::Info;
-                operation.output = Value::Nil;
-                operation.ret = OPEN;
-                self.pending += 1;
-                if let Some((_, ret)) = self.times.get_mut(index as usize) {
-                    *ret = OPEN;
-                }
-            }
-        }
-        self.plain = false;
-        self.line_order = ties::LineOrderCache::default();
-        self.read_steps_again();
     }
 
     /// Reads the steps of all transactions, after their operations have changed.
@@ -363,6 +353,12 @@ impl History {
     #[doc(hidden)]
     pub fn stated_time_ns(&self, index: usize) -> Option<(i64, i64)> {
         if self.unstated.time_unit { None } else { self.time_ns(index) }
+    }
+
+    /// Whether the recorder says that a map in the input of a write is the value, and not the arguments of the call.
+    #[doc(hidden)]
+    pub fn has_whole_values(&self) -> bool {
+        self.has_whole_values
     }
 
     /// Marks a history that was recorded from a system that was already running, as traces are: each key may have had a

@@ -20,7 +20,9 @@ impl History {
         let indices = BTreeSet::from_iter(indices);
         let all: Vec<Operation> = indices.iter().map(|&index| self.operation(index).clone()).collect();
         let commands = indices.iter().filter(|_| self.has_commands());
+        let forgotten = (0..).zip(&indices).filter_map(|(at, index)| Some((at, self.forgotten.get(index)?.clone())));
         Self {
+            forgotten: forgotten.collect(),
             fields: commands.map(|&index| self.fields(index as usize).clone()).collect(),
             failed: all.iter().filter(|operation| operation.status == Status::Fail).count(),
             pending: all.iter().filter(|operation| operation.status != Status::Fail && operation.ret == OPEN).count(),

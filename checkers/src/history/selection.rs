@@ -23,6 +23,7 @@ impl History {
             recording: self.recording.clone(),
             is_sampled: self.is_sampled,
             plain: self.plain,
+            has_whole_values: self.has_whole_values,
             ..Self::default()
         };
         let mut functions = BTreeMap::new();

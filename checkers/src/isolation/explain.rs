@@ -124,7 +124,7 @@ impl<'h> IsolationAnalysis<'h> {
                 _ => {}
             }
         }
-        Counterexample { operations: narrator.operations(), ..example }
+        Counterexample { operations: narrator.operations(), wrong_keys: made.key_names(contested), ..example }
     }
 
     /// The anomaly if a chain comes before one whose first writer had read the version before both.

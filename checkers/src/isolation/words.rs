@@ -353,7 +353,8 @@ impl Transactions<'_> {
 
         let mut example = headline(&name, first, summary, &evidence);
         example.because.extend(narrator.introductions().chain(cycle.links.iter().map(|link| narrator.link(link))));
-        Counterexample { operations: narrator.operations(), minimal: cycle.minimal, ..example }
+        let wrong_keys = self.key_names(cycle.links.iter().filter_map(|link| self.key_of_link(link)));
+        Counterexample { operations: narrator.operations(), minimal: cycle.minimal, wrong_keys, ..example }
     }
 
     /// A finding as a counterexample.
@@ -373,7 +374,8 @@ impl Transactions<'_> {
         let mut example =
             headline(id, step.from, summary, &[narrator.oddity(finding.transaction, other, &finding.oddity)]);
         example.because.extend(narrator.introductions().chain([step]));
-        Counterexample { operations: narrator.operations(), ..example }
+        let wrong_keys = self.key_names([self.key_of_oddity(&finding.oddity)]);
+        Counterexample { operations: narrator.operations(), wrong_keys, ..example }
     }
 
     /// The other transaction that a finding is about, if there is one.

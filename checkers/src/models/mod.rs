@@ -92,9 +92,9 @@ pub use unique_ids::UniqueIds;
 pub use unknown::inserts_element;
 pub(crate) use unknown::{FromUnknown, OlderElements};
 pub(crate) use unordered_queue::UnorderedQueue;
-pub(crate) use versioned::VersionSurvey;
 #[doc(hidden)]
 pub use versioned::VersionedKv;
+pub(crate) use versioned::{ChangedVersions, VersionSurvey, wrapped_value};
 pub use word_count::WordCount;
 
 /// The registry of all models.

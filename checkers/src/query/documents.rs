@@ -3,6 +3,7 @@
 
 use super::Prepared;
 use crate::history::{Operation, Value};
+use crate::models::{Options, wrapped_value};
 use crate::vocabulary::fields::{CONDITION, CONTENT, VERSION};
 use crate::vocabulary::{named, parts};
 use std::collections::{BTreeMap, BTreeSet};
@@ -31,7 +32,11 @@ impl Prepared<'_> {
     pub fn unconfirmed_parts(&self) -> BTreeMap<&str, u32> {
         let history = self.history;
         let stores_values = matches!(self.entry.id, "register" | "cas-register" | "kv" | "map" | "versioned-kv");
-        let all = (0..).zip(history.operations()).take_while(|_| stores_values);
+        if !stores_values || history.has_whole_values() {
+            return BTreeMap::new();
+        }
+
+        let all = (0..).zip(history.operations());
         let document = |(index, op)| Some((index, written_document(self, history.function(index as usize), op)?));
         let written: Vec<(u32, &Value)> = all.filter_map(document).collect();
         let mut unseen: BTreeSet<&Value> = written.iter().map(|(_, value)| *value).collect();
@@ -59,9 +64,11 @@ impl Prepared<'_> {
 
 fn written_document<'o>(check: &Prepared<'_>, function: &str, op: &'o Operation) -> Option<&'o Value> {
     let is_guarded = |input| named(input, CONDITION).or(named(input, VERSION)).is_some();
+    let unwraps = Options(&check.options).get("inputs").and_then(Value::as_str) == Some("wrapped");
     let value = match (check.entry.id, function, op.input.as_pair()) {
         ("versioned-kv", _, Some((Value::Nil, _))) => return None,
         ("versioned-kv", ..) if is_guarded(&op.input) => parts(&op.input, [CONTENT, CONDITION, VERSION])?[0]?,
+        ("versioned-kv", "put" | "write", _) if unwraps => wrapped_value(&op.input).unwrap_or(&op.input),
         (_, "cas", pair) => pair?.1,
         (_, "put" | "write", _) => &op.input,
         _ => return None,

@@ -5,9 +5,11 @@ use super::warnings::Caveat;
 use super::{Prepared, first_reads, inserts, transactions};
 use crate::doubt::Doubt;
 use crate::explain::brief;
-use crate::history::{Action, OPEN, Operation, Status, Value};
+use crate::history::{Action, OPEN, Operation, Status, Value, parts, steps};
+use crate::models::Options;
 use crate::properties::{self, PropertyEntry, TimeUse};
 use crate::vocabulary::is_unset;
+use crate::vocabulary::outcomes::{is_acknowledgment, is_http_status};
 use std::collections::BTreeSet;
 
 impl Prepared<'_> {
@@ -109,7 +111,7 @@ fn has_no_values(check: &Prepared<'_>) -> bool {
     check.has_single_values() && has_writes && all.all(|op| op.input.is_nil() && op.output.is_nil())
 }
 
-/// Whether the only responses are refusals and reads that found nothing, as those of a store that is down may be.
+/// Whether the only responses are refusals, deletes and reads that found nothing, as those of a store that is down or full may be.
 fn stays_empty(check: &Prepared<'_>) -> bool {
     let history = check.history;
     let refused = BTreeSet::from_iter(&check.recorded.refused);
@@ -118,13 +120,22 @@ fn stays_empty(check: &Prepared<'_>) -> bool {
     let written: BTreeSet<&Value> = pending.map(|op| &op.input).filter(|input| is_empty(input)).collect();
     let is_nothing = |value: &Value| is_empty(value) && !written.contains(value);
 
-    let finds_nothing = |(index, op): (u32, &Operation)| match history.steps().of(index as usize) {
-        Some(steps) => {
-            let mut read = op.output.as_list().unwrap_or_default().iter().filter_map(|step| step.as_list()?.last());
-            steps.iter().all(|step| step.action == Action::Read) && read.all(is_nothing)
+    // A delete tests something if its key is known to have had a value.
+    let options = Options(&check.options);
+    let starts_empty = ["initial", "contents"].iter().all(|name| is_empty(&options.value(name)));
+    let is_idle_step = |step: &Value| match parts(step) {
+        Some((Action::Read, _, value)) => is_nothing(value),
+        Some((Action::Write, _, Value::Nil)) => starts_empty,
+        _ => false,
+    };
+
+    let finds_nothing = |(index, op): (u32, &Operation)| match history.function(index as usize) {
+        _ if history.steps().of(index as usize).is_some() => steps(op).unwrap_or_default().iter().all(is_idle_step),
+        _ if refused.contains(&index) => true,
+        "delete" | "delete-range" | "multi-delete" if starts_empty => {
+            is_empty(&op.output) || is_acknowledgment(&op.output) || is_http_status(&op.output)
         }
-        None if refused.contains(&index) => true,
-        None => is_nothing(&op.output) && check.model.cold().only_reads(history, index).unwrap_or(false),
+        _ => is_nothing(&op.output) && check.model.cold().only_reads(history, index).unwrap_or(false),
     };
     let mut returned = returned(check).peekable();
     returned.peek().is_some() && returned.all(finds_nothing)

@@ -1,6 +1,7 @@
 //! Writes a recorded history in the format `jsonl`, as one complete operation on each line.
 
-use crate::history::{History, OPEN, Status, Value};
+use super::ERROR;
+use crate::history::{History, MarkedFault, OPEN, Status, Value};
 use std::collections::BTreeMap;
 use std::fmt::{self, Display, Formatter, Write};
 
@@ -29,11 +30,23 @@ pub(super) fn lines(history: &History) -> String {
 
         write_operation(&mut text, history, index).expect("a String takes everything");
     }
+
+    for fault in history.marked_faults() {
+        write_fault(&mut text, fault).expect("a String takes everything");
+    }
     text
 }
 
+fn write_fault(out: &mut String, MarkedFault { name, start, end }: &MarkedFault) -> fmt::Result {
+    write!(out, r#"{{"process":"nemesis","f":{},"call":{start}"#, Quoted(name))?;
+    if let Some(end) = end {
+        write!(out, r#","return":{end}"#)?;
+    }
+    writeln!(out, "}}")
+}
+
 fn write_operation(out: &mut String, history: &History, index: usize) -> fmt::Result {
-    let operation = history.operation(index as u32);
+    let (operation, is_first) = (history.operation(index as u32), out.is_empty());
     write!(out, r#"{{"process":{},"f":{}"#, Quoted(history.process(index)), Quoted(history.function(index)))?;
     if !operation.key.is_nil() {
         write!(out, r#","key":{}"#, Json(&operation.key))?;
@@ -48,7 +61,19 @@ fn write_operation(out: &mut String, history: &History, index: usize) -> fmt::Re
     if operation.ret != OPEN {
         write!(out, r#","return":{}"#, operation.ret)?;
     }
-    writeln!(out, r#","status":"{}"}}"#, operation.status.id())
+    write!(out, r#","status":"{}""#, operation.status.id())?;
+
+    let fields = if let Value::Map(fields) = history.fields(index) { &fields[..] } else { &[] };
+    for (name, value) in fields {
+        // Readers take an error for the outcome, so that of a retry which then succeeded is left out.
+        if operation.status != Status::Ok || name.as_str() != Some(ERROR) {
+            write!(out, ",{}:{}", Json(name), Json(value))?;
+        }
+    }
+    if is_first {
+        out.write_str(r#","recorder":"causet""#)?;
+    }
+    writeln!(out, "}}")
 }
 
 /// Whether JSON can represent a value. Integers as keys become text, so no map of the history may have that text as a key. `keys`

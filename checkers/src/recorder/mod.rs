@@ -19,30 +19,55 @@
 //!
 //! The clock is the position in one log: it is monotonic, and no two events have the same time. An operation lasts from
 //! [`RecordingClient::invoke`] until its [`OpenCall`] ends, so it includes the request. A call that is dropped (by `?`, a
-//! panic, or a future that is cancelled) has an unknown outcome and may take effect at any later time. Its client goes
-//! on as a new process, `ann#2`, as in Jepsen.
+//! panic, or a future that is cancelled) has an unknown outcome and may take effect at any later time. Its client stays
+//! one session, whose completed operations keep their order, until [`RecordingClient::new_session`].
 
 mod json;
+mod judge;
 mod values;
 
 pub use values::ToValue;
 
-use crate::explain::{Style, text};
-use crate::history::{Completion, History, HistoryBuilder, Value};
-use crate::query::names::renamed;
-use crate::query::{Query, prepare};
-use crate::verdict::Verdict;
+use crate::history::{Completion, Declaration, History, HistoryBuilder, MarkedFault, Value};
+use crate::query::{Promised, Query};
 use std::collections::BTreeMap;
 use std::fmt::Display;
 use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
 
-/// Separates the name of a client from the number of its process.
-const INCARNATION_MARK: char = '#';
+/// Separates the name of a client from the number of its session.
+const SESSION_MARK: char = '#';
+
+/// The fields of a call, beside its promise.
+const SERVER: &str = "server";
+const ERROR: &str = "error";
+
+/// By name.
+type Fields = BTreeMap<&'static str, Value>;
 
 #[derive(Debug)]
 enum Event {
-    Invoke { client: usize, function: &'static str, key: Value, input: Value },
-    Complete { client: usize, function: &'static str, completion: Completion },
+    Invoke {
+        client: usize,
+        function: &'static str,
+        key: Value,
+        input: Value,
+        fields: Fields,
+    },
+    Complete {
+        client: usize,
+        function: &'static str,
+        completion: Completion,
+    },
+    NewSession {
+        client: usize,
+    },
+    BeginFault {
+        name: String,
+    },
+    /// `begin` is the position of the event that began it.
+    EndFault {
+        begin: usize,
+    },
 }
 
 #[derive(Debug)]
@@ -60,6 +85,14 @@ struct Log {
     misuse: Option<String>,
 }
 
+impl Log {
+    /// Returns the position of the event.
+    fn add(&mut self, event: Event) -> usize {
+        self.events.push(event);
+        self.events.len() - 1
+    }
+}
+
 /// Collects the operations of all clients. Clones share one history.
 #[derive(Clone, Debug, Default)]
 pub struct HistoryRecorder {
@@ -75,13 +108,13 @@ impl HistoryRecorder {
     /// The client with this name: a session that makes one call at a time. Give each thread or task its own.
     ///
     /// # Panics
-    /// If the name contains `#`, which is reserved for the processes that follow an unknown outcome.
+    /// If the name contains `#`, which is reserved for its later sessions.
     #[track_caller]
     pub fn client(&self, name: impl Display) -> RecordingClient {
         let name = format!("{name}");
         let mut log = self.lock();
-        if name.contains(INCARNATION_MARK) {
-            refuse(log, &format!("the name of the client {name} contains `{INCARNATION_MARK}`"));
+        if name.contains(SESSION_MARK) {
+            refuse(log, &format!("the name of the client {name} contains `{SESSION_MARK}`"));
         }
         let next = log.clients.len();
         let index = *log.client_by_name.entry(name.clone()).or_insert(next);
@@ -89,6 +122,13 @@ impl HistoryRecorder {
             log.clients.push(ClientState { name, has_open_call: false });
         }
         RecordingClient { recorder: self.clone(), index }
+    }
+
+    /// Marks a fault, such as `kill the primary`, which lasts until the guard is dropped. An assertion then fails unless
+    /// enough operations succeeded during or after it.
+    pub fn fault(&self, name: impl Display) -> ActiveFault {
+        let event = Event::BeginFault { name: name.to_string() };
+        ActiveFault { recorder: self.clone(), begin: self.lock().add(event) }
     }
 
     /// The history so far. Calls that are still open have an unknown outcome in it.
@@ -103,24 +143,34 @@ impl HistoryRecorder {
         }
         let mut builder = HistoryBuilder::new();
         let mut processes: Vec<String> = log.clients.iter().map(|client| client.name.clone()).collect();
-        let mut incarnations = vec![1_u64; processes.len()];
-        for event in &log.events {
-            let added = match event {
-                Event::Invoke { client, function, key, input } => {
-                    builder.invoke(&processes[*client], function, key.clone(), input.clone(), None)
-                }
-                Event::Complete { client, completion: Completion::Info, .. } => {
-                    incarnations[*client] += 1;
-                    let name = &log.clients[*client].name;
-                    processes[*client] = format!("{name}{INCARNATION_MARK}{}", incarnations[*client]);
-                    Ok(())
+        let mut sessions = vec![1_u64; processes.len()];
+        let mut faults: BTreeMap<usize, MarkedFault> = BTreeMap::new();
+        for (position, event) in log.events.iter().enumerate() {
+            match event {
+                Event::Invoke { client, function, key, input, fields } => {
+                    builder.set_fields(Value::map(fields.iter().map(|(name, value)| ((*name).into(), value.clone()))));
+                    let added = builder.invoke(&processes[*client], function, key.clone(), input.clone(), None);
+                    added.expect("a client calls only after its last call has ended");
                 }
                 Event::Complete { client, function, completion } => {
-                    builder.complete(&processes[*client], function, completion.clone(), None)
+                    let added = builder.complete(&processes[*client], function, completion.clone(), None);
+                    added.expect("only an open call ends");
                 }
-            };
-            added.expect("the calls and returns of a client alternate");
+                Event::NewSession { client } => {
+                    sessions[*client] += 1;
+                    processes[*client] = format!("{}{SESSION_MARK}{}", log.clients[*client].name, sessions[*client]);
+                }
+                Event::BeginFault { name } => {
+                    faults.insert(position, MarkedFault { name: name.clone(), start: builder.moment(), end: None });
+                }
+                Event::EndFault { begin } => {
+                    faults.get_mut(begin).expect("a fault ends after it began").end = Some(builder.moment());
+                }
+            }
         }
+
+        faults.into_values().for_each(|fault| builder.mark_fault(fault));
+        builder.set_whole_values(true);
         builder.finish()
     }
 
@@ -134,8 +184,9 @@ impl HistoryRecorder {
         json::lines(&self.history())
     }
 
-    /// Asserts that the history so far has a property, such as `linearizable`, with a model, such as `kv`. The warnings of
-    /// `causet check`, such as that `durable` allows a repeated element, go to the crate `log`.
+    /// Asserts that the history so far has a property, such as `linearizable`, with a model, such as `kv`. A call with a
+    /// [promise](OpenCall::promise) is checked for that instead. The warnings of `causet check`, such as that `durable` allows
+    /// a repeated element, go to the crate `log`.
     ///
     /// # Panics
     /// As [`HistoryRecorder::assert_query`].
@@ -148,10 +199,11 @@ impl HistoryRecorder {
     ///
     /// # Panics
     /// With the counterexample, if the property is violated. Also if the verdict is unknown, if the query is invalid, or
-    /// if the history tests nothing: no read returned, or no write succeeded and every read found nothing.
+    /// if the history tests nothing: no read returned, no write succeeded and every read found nothing, or too few operations
+    /// succeeded during or after a [fault](HistoryRecorder::fault).
     #[track_caller]
     pub fn assert_query(&self, query: &Query<'_>) {
-        if let Err(message) = judge(&self.history(), query) {
+        if let Err(message) = judge::judge(&self.history(), query) {
             panic!("{message}");
         }
     }
@@ -169,40 +221,17 @@ fn refuse(mut log: MutexGuard<'_, Log>, misuse: &str) -> ! {
     panic!("{misuse}");
 }
 
-/// Why a test must not pass with this history, if there is a reason.
-fn judge(history: &History, query: &Query<'_>) -> Result<(), String> {
-    if history.len() == history.pending() {
-        return Err("no operation succeeded, so nothing was tested".to_owned());
-    }
+/// A fault that lasts until this is dropped; see [`HistoryRecorder::fault`].
+#[derive(Debug)]
+#[must_use = "the fault ends when this is dropped"]
+pub struct ActiveFault {
+    recorder: HistoryRecorder,
+    begin: usize,
+}
 
-    // The names are those that `causet check` accepts.
-    let renamed = renamed(history, query.model);
-    let history = renamed.as_ref().map_or(history, |(renamed, _)| renamed);
-
-    let prepared = prepare(history, query).map_err(|error| error.to_string())?;
-    let outcome = prepared.check(query.property).map_err(|error| error.to_string())?;
-    let subject = format!("{} {}", outcome.property, outcome.model);
-
-    // Some warnings need a search of their own.
-    if log::log_enabled!(log::Level::Warn) {
-        for caveat in prepared.warnings(query.property) {
-            log::warn!("{subject}: {}", caveat.text);
-        }
-    }
-
-    match outcome.verdict {
-        Verdict::Holds(_) => prepared.open_question(query.property).map_or(Ok(()), |question| Err(question.text)),
-        Verdict::Unknown(cause) => Err(format!("unknown: {subject}: {cause}")),
-        Verdict::Violated(counterexamples) => {
-            let mut message = format!("violated: {subject}");
-            if let Some((_, assumption)) = &renamed {
-                message += &format!("\nassumed: {assumption}");
-            }
-            for counterexample in &counterexamples {
-                message += &format!("\n{}", text(history, counterexample, Style::default()));
-            }
-            Err(message)
-        }
+impl Drop for ActiveFault {
+    fn drop(&mut self) {
+        self.recorder.lock().add(Event::EndFault { begin: self.begin });
     }
 }
 
@@ -220,7 +249,8 @@ impl RecordingClient {
     /// If the previous call of this client is still open.
     #[track_caller]
     pub fn invoke(&self, function: &'static str, key: impl ToValue, input: impl ToValue) -> OpenCall {
-        let event = Event::Invoke { client: self.index, function, key: key.to_value(), input: input.to_value() };
+        let (key, input) = (key.to_value(), input.to_value());
+        let event = Event::Invoke { client: self.index, function, key, input, fields: Fields::new() };
         let mut log = self.recorder.lock();
         let client = &mut log.clients[self.index];
         if std::mem::replace(&mut client.has_open_call, true) {
@@ -230,9 +260,25 @@ impl RecordingClient {
             );
             refuse(log, &misuse);
         }
-        log.events.push(event);
+        let invoke = log.add(event);
         drop(log);
-        OpenCall { recorder: self.recorder.clone(), client: self.index, function, completion: Completion::Info }
+        OpenCall { recorder: self.recorder.clone(), client: self.index, invoke, function, completion: Completion::Info }
+    }
+
+    /// Goes on as another session, `ann#2`, which holds none of the earlier locks and need not see the earlier writes. Call it
+    /// when the client has reconnected, or its session has expired.
+    ///
+    /// # Panics
+    /// If a call of this client is open.
+    #[track_caller]
+    pub fn new_session(&self) {
+        let mut log = self.recorder.lock();
+        let client = &log.clients[self.index];
+        if client.has_open_call {
+            let misuse = format!("client {} begins a new session while its call is open", client.name);
+            refuse(log, &misuse);
+        }
+        log.add(Event::NewSession { client: self.index });
     }
 }
 
@@ -243,12 +289,43 @@ impl RecordingClient {
 pub struct OpenCall {
     recorder: HistoryRecorder,
     client: usize,
+    /// The position of its call in the log.
+    invoke: usize,
     function: &'static str,
     /// What dropping it records.
     completion: Completion,
 }
 
 impl OpenCall {
+    /// States the property that the system promises for this call, such as `sequential` for a read from a follower.
+    ///
+    /// # Panics
+    /// If there is no such property.
+    #[track_caller]
+    pub fn promise(self, property: &str) -> Self {
+        if let Err(error) = Promised::parse(property) {
+            refuse(self.recorder.lock(), &error.to_string());
+        }
+        self.set(Declaration::PROMISE, property);
+        self
+    }
+
+    /// Names the server that answered.
+    pub fn served_by(&mut self, server: impl Display) {
+        self.set(SERVER, &server.to_string());
+    }
+
+    /// Says why the call failed, or why its outcome is unknown.
+    pub fn error(&mut self, error: impl Display) {
+        self.set(ERROR, &error.to_string());
+    }
+
+    fn set(&self, name: &'static str, text: &str) {
+        if let Event::Invoke { fields, .. } = &mut self.recorder.lock().events[self.invoke] {
+            fields.insert(name, Value::str(text));
+        }
+    }
+
     /// The operation happened and returned this; `()` if it has no result.
     pub fn ok(mut self, output: impl ToValue) {
         self.completion = Completion::Ok(output.to_value());
@@ -268,6 +345,6 @@ impl Drop for OpenCall {
         let completion = std::mem::replace(&mut self.completion, Completion::Info);
         let mut log = self.recorder.lock();
         log.clients[self.client].has_open_call = false;
-        log.events.push(Event::Complete { client: self.client, function: self.function, completion });
+        log.add(Event::Complete { client: self.client, function: self.function, completion });
     }
 }

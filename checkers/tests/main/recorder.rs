@@ -59,7 +59,7 @@ fn a_dropped_write_may_take_effect_later_and_a_failed_one_never() {
         ann.invoke("read", (), ()).ok(2);
         recorder
     };
-    assert_eq!(outcomes(&record(false)), ["ann ok", "ann info", "ann#2 ok", "ann#2 ok"]);
+    assert_eq!(outcomes(&record(false)), ["ann ok", "ann info", "ann ok", "ann ok"]);
     record(false).assert_holds("register", "linearizable");
     assert_eq!(outcomes(&record(true)), ["ann ok", "ann fail", "ann ok", "ann ok"]);
     let message = panic_message(|| record(true).assert_holds("register", "linearizable"));
@@ -82,7 +82,7 @@ fn a_panic_and_a_cancelled_future_are_unknown() {
     assert!(future.as_mut().poll(&mut Context::from_waker(Waker::noop())).is_pending());
     drop(future);
     ann.invoke("read", (), ()).ok(2);
-    assert_eq!(outcomes(&recorder), ["ann info", "ann#2 info", "ann#3 ok"]);
+    assert_eq!(outcomes(&recorder), ["ann info", "ann info", "ann ok"]);
 }
 
 #[test]
@@ -267,4 +267,78 @@ fn integer_keys_are_text_in_json_lines() {
     let recorder = HistoryRecorder::new();
     recorder.client("ann").invoke("read", (), ()).ok(BTreeMap::from([(1, 10), (2, 20)]));
     assert!(recorder.json_lines().contains(r#""output":{"1":10,"2":20}"#));
+}
+
+#[test]
+fn a_session_outlasts_a_timeout_but_not_a_reconnection() {
+    let record = |reconnects: bool| {
+        let recorder = HistoryRecorder::new();
+        let ann = recorder.client("ann");
+        ann.invoke("put", "x", 1).ok(());
+        ann.invoke("put", "x", 2).ok(());
+        ann.invoke("get", "x", ()).unknown();
+        if reconnects {
+            ann.new_session();
+        }
+        ann.invoke("get", "x", ()).ok(1);
+        recorder
+    };
+    for property in ["read-your-writes", "causal", "sequential"] {
+        assert!(panic_message(|| record(false).assert_holds("kv", property)).starts_with("violated"), "{property}");
+        record(true).assert_holds("kv", property);
+    }
+    assert_eq!(outcomes(&record(true)), ["ann ok", "ann ok", "ann info", "ann#2 ok"]);
+}
+
+#[test]
+fn a_client_keeps_its_lock_after_a_timeout() {
+    let recorder = HistoryRecorder::new();
+    let (ann, bob) = (recorder.client("ann"), recorder.client("bob"));
+    ann.invoke("acquire", (), ()).unknown();
+    ann.invoke("release", (), ()).ok(());
+    bob.invoke("acquire", (), ()).ok(());
+    recorder.assert_holds("owner-mutex", "linearizable");
+
+    ann.invoke("acquire", (), ()).ok(());
+    assert!(panic_message(|| recorder.assert_holds("owner-mutex", "linearizable")).starts_with("violated"));
+}
+
+#[test]
+fn each_call_is_checked_for_its_promise() {
+    let record = |promise: &str| {
+        let recorder = HistoryRecorder::new();
+        let (ann, bob) = (recorder.client("ann"), recorder.client("bob"));
+        ann.invoke("put", "x", 1).ok(());
+        ann.invoke("put", "x", 2).ok(());
+        ann.invoke("get", "x", ()).ok(2);
+        bob.invoke("get", "x", ()).promise(promise).ok(1);
+        recorder
+    };
+    record("sequential").assert_holds("kv", "linearizable");
+    assert!(panic_message(|| record("linearizable").assert_holds("kv", "linearizable")).starts_with("violated"));
+    assert!(panic_message(|| drop(record("sequental"))).contains("sequential"));
+}
+
+#[test]
+fn a_fault_needs_operations_that_succeed_during_or_after_it() {
+    let record = |during: usize, after: usize, failing: usize| {
+        let recorder = HistoryRecorder::new();
+        let ann = recorder.client("ann");
+        let read = |times: usize| (0..times).for_each(|_| ann.invoke("get", "x", ()).ok(1));
+        ann.invoke("put", "x", 1).ok(());
+        read(10);
+
+        let fault = recorder.fault("kill the primary");
+        read(during);
+        drop(fault);
+        read(after);
+        (0..failing).for_each(|_| ann.invoke("get", "x", ()).unknown());
+        recorder
+    };
+    record(5, 0, 0).assert_holds("kv", "linearizable");
+    record(0, 5, 1).assert_holds("kv", "linearizable");
+    for (during, after, failing) in [(0, 0, 0), (4, 4, 0), (9, 0, 3)] {
+        let message = panic_message(|| record(during, after, failing).assert_holds("kv", "linearizable"));
+        assert!(message.contains(r#"after the fault "kill the primary""#), "{message}");
+    }
 }

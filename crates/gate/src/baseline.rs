@@ -3,9 +3,12 @@
 //!
 //! The entry of a violation has its anomaly after the fingerprint, as in `3f2a…/stale-read`, and accepts no other anomaly. Entries of
 //! 0.1.5 and earlier have only the fingerprint, and accept any. Up to 0.1.7, lost updates had the ids of wrong reads, so a later
-//! entry for such a read ends in `/only`.
+//! entry for such a read ends in `/only`. Up to 0.1.9, an entry stood for all keys that listings or transactions join; such an entry
+//! is [narrowed](KnownIssues::narrowed) before it is used.
 
-use crate::outcome::{AnomalyIds, Difference, Excuse, ExcuseKind, InputError, Issue, Report, Warning, distinct};
+use crate::outcome::{
+    AnomalyIds, Difference, Excuse, ExcuseKind, InputError, Issue, Report, Violation, Warning, distinct,
+};
 use causet_checkers::explain::AnomalyName;
 use serde::{Deserialize, Serialize};
 use std::collections::BTreeSet;
@@ -25,6 +28,15 @@ pub struct KnownIssues {
     schema_version: String,
     /// The known violations and findings.
     pub entries: Vec<Issue>,
+}
+
+/// An entry for a group of joined keys, and the entries for those of its keys whose results are wrong now.
+#[derive(Clone, Debug)]
+pub struct Narrowing {
+    /// The stored entry.
+    pub group: Issue,
+    /// What replaces it.
+    pub kept: Vec<Issue>,
 }
 
 /// Parses the file.
@@ -82,10 +94,48 @@ impl KnownIssues {
         entries
     }
 
-    /// Excuses known problems in a report. Returns the entries that match nothing in it.
+    /// The entries for groups of keys that match violations of a report.
+    pub fn group_entries(&self, report: &Report) -> Vec<Narrowing> {
+        let examples = report.results.iter().flat_map(|result| &result.counterexamples);
+        let examples = Vec::from_iter(examples.filter(|example| example.group_fingerprint.is_some()));
+        if examples.is_empty() {
+            return Vec::new();
+        }
+
+        let now = Self::default().entries_for(report);
+        let mut all = Vec::new();
+        for group in &self.entries {
+            let accepts = |example: &Violation| {
+                example.group_fingerprint.as_deref() == Some(problem_of(group))
+                    && anomaly_of(group).is_none_or(|id| example.anomaly().include(id))
+            };
+            let is_kept = |entry: &&Issue| {
+                examples.iter().any(|example| {
+                    example.fingerprint == problem_of(entry)
+                        && anomaly_of(entry) == Some(&example.anomaly().current)
+                        && accepts(example)
+                })
+            };
+            if examples.iter().any(|example| accepts(example)) {
+                all.push(Narrowing { group: group.clone(), kept: now.iter().filter(is_kept).cloned().collect() });
+            }
+        }
+        all
+    }
+
+    /// The same baseline with entries for single keys in place of those for groups.
+    #[must_use]
+    pub fn narrowed(&self, narrowings: &[Narrowing]) -> Self {
+        let others = self.entries.iter().filter(|entry| narrowings.iter().all(|it| it.group != **entry));
+        Self::new(others.chain(narrowings.iter().flat_map(|it| &it.kept)).cloned().collect())
+    }
+
+    /// Excuses known problems in a report. Returns the entries that match nothing in it. What only an entry for a group
+    /// excuses is [in doubt](Self::group_entries).
     pub fn excuse(&self, report: &mut Report) -> Vec<Issue> {
-        let now = self.entries_for(report);
-        let difference = Difference::between(&self.entries, &now);
+        let narrowed = self.narrowed(&self.group_entries(report));
+        let now = narrowed.entries_for(report);
+        let difference = Difference::between(&narrowed.entries, &now);
         let worse: BTreeSet<&str> = difference.worse().map(problem_of).collect();
         if let Some(gate) = &mut report.gate {
             for known in now.iter().filter(|issue| !worse.contains(problem_of(issue))) {
@@ -125,6 +175,11 @@ fn ids_of(anomalies: &BTreeSet<AnomalyIds>, issue: &Issue, stored: &BTreeSet<&st
 /// The fingerprint that the problem of an entry has in reports.
 fn problem_of(entry: &Issue) -> &str {
     entry.fingerprint.split_once('/').map_or(&entry.fingerprint, |(fingerprint, _)| fingerprint)
+}
+
+/// The id of the anomaly that an entry accepts; `None` if it accepts any.
+pub fn anomaly_of(entry: &Issue) -> Option<&str> {
+    Some(entry.fingerprint.split_once('/')?.1.trim_end_matches(NARROW_SUFFIX))
 }
 
 /// Warnings about entries that match nothing. `prune` is the command that removes them.

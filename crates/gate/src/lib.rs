@@ -9,6 +9,7 @@
 #[macro_use]
 extern crate causet_report;
 
+pub mod advice;
 mod attributes;
 pub mod baseline;
 mod claims;

@@ -26,7 +26,7 @@ pub struct Suppression {
     operation: Option<GlobMatcher>,
     input: Option<GlobMatcher>,
     object: Option<GlobMatcher>,
-    anomaly: Option<String>,
+    anomalies: Vec<String>,
     reason: String,
     until: Option<Date>,
     /// `line 3, column 1`.
@@ -59,7 +59,7 @@ fn suppression(loaded: &Loaded, each: &Suppress, rules: &[&str]) -> Result<Suppr
     if each.object.is_some() && !is_race(each.rule.as_ref()) {
         return Err(loaded.error(&span, "only a race has an `object`; use `service`, `operation` or `input`"));
     }
-    if let Some(anomaly) = &each.anomaly {
+    for anomaly in &each.anomaly {
         let id = anomaly.as_ref();
         if properties::find(each.rule.as_ref()).is_none() {
             return Err(loaded.error(&span, "with `anomaly`, the rule must be a property, such as `linearizable`"));
@@ -98,7 +98,7 @@ fn suppression(loaded: &Loaded, each: &Suppress, rules: &[&str]) -> Result<Suppr
         operation: glob(&each.operation)?,
         input: glob(&each.input)?,
         object: glob(&each.object)?,
-        anomaly: each.anomaly.as_ref().map(|anomaly| anomaly.as_ref().clone()),
+        anomalies: each.anomaly.iter().map(|anomaly| anomaly.as_ref().clone()).collect(),
         reason: each.reason.as_ref().clone(),
         until,
         position: loaded.position(&span),
@@ -133,16 +133,23 @@ impl Suppression {
         fits(&self.service, service) && fits(&self.operation, recorded) && !fits(&self.operation, routed)
     }
 
-    /// Whether it accepts only one anomaly.
+    /// Whether it accepts only some anomalies.
     #[doc(hidden)]
     pub fn names_anomaly(&self) -> bool {
-        self.anomaly.is_some()
+        !self.anomalies.is_empty()
+    }
+
+    fn accepts(&self, anomaly: &AnomalyIds) -> bool {
+        self.anomalies.iter().any(|id| anomaly.include(id))
     }
 
     /// A suppression of wrong reads keeps accepting the lost updates that had their id, which its author may not want.
     fn lost_update_warning<'a>(&self, mut accepted: impl Iterator<Item = &'a AnomalyIds>) -> Option<String> {
-        let id = self.anomaly.as_deref().filter(|id| *id != AnomalyName::NoValidOrder.id())?;
-        let renamed = accepted.find(|ids| ids.former == Some(id))?;
+        let is_named = |id: &str| self.anomalies.iter().any(|own| own == id);
+        let (id, renamed) = accepted.find_map(|ids| {
+            let former = ids.former.filter(|id| *id != AnomalyName::NoValidOrder.id())?;
+            (is_named(former) && !is_named(&ids.current)).then_some((former, ids))
+        })?;
         Some(format!("the suppression of `{id}` also accepts a `{}`, which had that id up to 0.1.7", renamed.current))
     }
 
@@ -175,9 +182,9 @@ impl Suppression {
             Source::Finding(finding) => self.covers(&finding.rule, &finding.span),
             Source::Check(result) | Source::Violation(result, _) => {
                 let found = anomalies.get(&problem.fingerprint());
-                let has_anomaly =
-                    self.anomaly.as_ref().is_none_or(|id| found.into_iter().flatten().any(|ids| ids.include(id)));
-                result.is_violated_as_recorded() && has_anomaly && fits(&self.input, &result.input) && !names_spans
+                let has_anomaly = !self.names_anomaly() || found.into_iter().flatten().any(|ids| self.accepts(ids));
+                let has_input = fits(&self.input, &result.input) || fits(&self.input, &result.known_as);
+                result.is_violated_as_recorded() && has_anomaly && has_input && !names_spans
             }
             Source::Race(_) | Source::Pair(_) | Source::Expectation(_) => problem.entry.is_some_and(|entry| {
                 let is_selected = if entry.is_race() { self.covers_race(entry) } else { !names_spans };
@@ -232,8 +239,10 @@ pub fn apply(suppressions: &[Suppression], path: &str, today: Date, report: &mut
         }
         for key in matches {
             // A violation with several anomalies needs a suppression for each.
-            if let Some((anomaly, others)) = suppression.anomaly.as_ref().zip(unaccepted.get_mut(&key)) {
-                others.retain(|ids| !ids.include(anomaly));
+            if suppression.names_anomaly()
+                && let Some(others) = unaccepted.get_mut(&key)
+            {
+                others.retain(|ids| !suppression.accepts(ids));
                 if !others.is_empty() {
                     continue;
                 }

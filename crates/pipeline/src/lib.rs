@@ -45,7 +45,7 @@ pub use error::Error;
 pub use gate::baseline::BaselineUpdate;
 pub use gate::command::AssertedHistories;
 pub use gate::plan::{Plan, PlannedExpectation, key_mode};
-pub use gate::{gate, plan, presence};
+pub use gate::{for_check, gate, plan, presence};
 
 pub use inputs::kept;
 pub use inputs::merged::FILES_PER_MERGE;

@@ -1,7 +1,8 @@
 //! Trials as the pairs of a report.
 
 use crate::compare::{
-    DifferenceKind, Disagreement, Gain, Gravity, Harm, Knowledge, Oddity, Order, Role, Specification, WrongResponse,
+    DifferenceKind, Disagreement, Gain, Gravity, Harm, Knowledge, Oddity, Order, Response, Role, Specification,
+    WrongResponse,
 };
 use crate::database::{Timing, Verb};
 use crate::http::MAX_BODY_BYTES;
@@ -40,6 +41,12 @@ pub(crate) fn is_same_page(trial: &Trial, race: &Race, catalog: &Catalog) -> boo
     race.harm == Harm::WrongResponse(WrongResponse::DoubleSuccess)
         && statuses.len() == 1
         && trial.serial.gain(&race.concurrent.run, catalog) != Some(Gain::Session)
+}
+
+/// Whether two deletions both succeed. The row is gone either way.
+fn is_repeated_deletion(race: &Race) -> bool {
+    race.harm == Harm::WrongResponse(WrongResponse::DoubleSuccess)
+        && race.concurrent.run.responses.values().all(Response::is_of_deletion)
 }
 
 /// Describes one pair.
@@ -270,8 +277,13 @@ impl Describer<'_> {
         let released_forms = self.released_forms(trial, &pair);
         let has_gain = trial.serial.gain(&race.concurrent.run, catalog).is_some()
             && !(self.first.has_safe_method && is_same_page(trial, race, catalog));
-        let severity =
-            Some(if outcome == PairOutcome::WrongData || has_gain { Severity::High } else { Severity::Medium });
+        let severity = Some(if outcome == PairOutcome::WrongData || has_gain {
+            Severity::High
+        } else if is_repeated_deletion(race) {
+            Severity::Low
+        } else {
+            Severity::Medium
+        });
         TriedPair { released_forms, ..self.with_routes(ProvokedPair { race: Some(reported), severity, ..pair }) }
     }
 
@@ -389,9 +401,6 @@ impl Describer<'_> {
                 "one request is refused with status {status}; what it wrote to {} is taken for a note of that",
                 self.table_names(tables)
             ),
-            Oddity::SameSuccessTwice => {
-                "both requests succeed if they overlap, but the rows are right, and no second session, secret or payout was recognized".to_owned()
-            }
             Oddity::UnsteadyResponse => {
                 "a response matched no serial order, but replays did not repeat that".to_owned()
             }

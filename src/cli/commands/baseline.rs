@@ -118,6 +118,12 @@ pub(in crate::cli) fn run(what: &What, global: &Global) -> Result<u8, String> {
     }
     let update = plan.update_baseline(&report, accept).map_err(|error| format!("{path}: {error}"))?;
     let (mut text, mut code) = (String::new(), 0);
+    for narrowing in &update.narrowed {
+        put!(text, "narrowed {}", narrowing.group.show());
+        for entry in &narrowing.kept {
+            put!(text, "  kept {}", entry.place);
+        }
+    }
     if !matches!(what, What::Prune(_)) {
         for entry in &update.new {
             put!(text, "{} {}", if accept { "+" } else { "! new:" }, entry.show());
@@ -131,6 +137,9 @@ pub(in crate::cli) fn run(what: &What, global: &Global) -> Result<u8, String> {
         put!(text, "- {}", entry.show());
     });
     put!(text, "{path}: {} known", update.entries);
+    if accept && let Some(advice) = causet_gate::advice::for_new_entries(&update.new, &report) {
+        text += &format!("\n{advice}");
+    }
     Ok(code.max(print(&text)))
 }
 

@@ -4,9 +4,11 @@ use crate::cli::args::{self, Global};
 use crate::cli::ids::Ids;
 use crate::cli::limits;
 use crate::cli::model::ModelArguments;
-use causet_checkers::{Clocks, Shrink};
+use causet_checkers::{Clocks, Shrink, models};
 use causet_gate::config::{KeyOption, Loaded};
 use causet_gate::rules;
+use causet_pipeline::for_check::checks_of_inputs;
+use causet_pipeline::plan::Plan;
 use causet_pipeline::{
     self as pipeline, CheckOptions, Context, Filter, Inputs, Moment, OperationOrder, WitnessFile, clocks_within,
 };
@@ -72,6 +74,9 @@ pub(in crate::cli) struct Arguments {
     /// Check the operations in traces before this time; operations that are still running count as pending
     #[arg(long, value_name = "TIME", allow_hyphen_values = true)]
     until: Option<Moment>,
+    /// For the assertion in this test: pass the violations that the baseline and the suppressions of --config accept
+    #[arg(long, value_name = "TEST", requires = "config")]
+    pub(super) assertion: Option<String>,
     #[command(flatten)]
     pub(super) configuration: args::Configuration,
     #[command(flatten)]
@@ -110,12 +115,24 @@ fn check(command: &str, args: &Arguments, global: &Global) -> Result<u8, String>
             Err(errors) => return Ok(Report { errors, ..Report::new(command) }),
         };
         let request = CheckOptions { always_explains: command == "why", witness: args.witness_file()?, ..request };
+        let plan = match args.assertion.is_some().then(|| args.plan()).transpose() {
+            Ok(plan) => plan,
+            Err(errors) => return Ok(Report { errors, ..Report::new(command) }),
+        };
+        let request = match plan.as_ref().zip(args.assertion.as_ref()) {
+            Some((plan, test)) => plan.for_assertion(test, &inputs.paths, request),
+            None => request,
+        };
+
         // Standard input can't be read again when a violation is to be explained.
         let mut report = match request.always_explains && inputs.paths.iter().any(|path| path == "-") {
             true => pipeline::check(&pipeline::read(&inputs, &context), &request, &context),
             false => causet_pipeline::check_each(&inputs, &request, &context, |part| known.keep(part.clone())),
         };
         command.clone_into(&mut report.command);
+        if let Some(plan) = &plan {
+            plan.excuse_assertion(&mut report, &context);
+        }
         if let Some(witness) = &request.witness {
             witness.finish(&mut report);
         }
@@ -135,6 +152,27 @@ fn check(command: &str, args: &Arguments, global: &Global) -> Result<u8, String>
 pub(super) type Request = Result<(Inputs, CheckOptions, Context), Vec<InputError>>;
 
 impl Arguments {
+    fn plan(&self) -> Result<Plan, Vec<InputError>> {
+        Plan::for_command(self.configuration.load().map_err(|error| vec![error])?.unwrap_or_default())
+    }
+
+    /// The `[[check]]` that states the model of these inputs. There is none if several disagree.
+    fn configured_check(&self, loaded: &Loaded, paths: &[String]) -> Option<CheckOptions> {
+        let id = |model: &Option<String>| models::find(model.as_ref()?).map(|entry| entry.id);
+        let mut checks = checks_of_inputs(loaded, paths);
+        if self.model.names_model() {
+            checks.retain(|check| check.model.is_none() || id(&check.model) == id(&self.model.model));
+        }
+
+        let last = checks.pop()?;
+        let agrees = |other: &CheckOptions| {
+            id(&other.model) == id(&last.model)
+                && other.model_options == last.model_options
+                && other.starts_empty == last.starts_empty
+        };
+        checks.iter().all(agrees).then_some(last)
+    }
+
     fn witness_file(&self) -> Result<Option<Arc<WitnessFile>>, String> {
         let Some(path) = &self.witness else { return Ok(None) };
         if properties(self) != CheckOptions::default().properties || matches!(self.order, Some(OrderArgument::Causal)) {
@@ -146,7 +184,7 @@ impl Arguments {
 
     pub(super) fn request(&self, context: &Context) -> Result<Request, String> {
         let mut inputs = self.inputs.inputs(pipeline::key_mode(self.key))?;
-        // Of the configuration, only the extraction rules, the ignored files, and what fields mean are used.
+        // Of the configuration, only the extraction rules, the ignored files, what fields mean, and the model are used.
         let loaded = self.configuration.load().map_err(|error| vec![error]);
         let of = |loaded: Option<Loaded>| match &loaded {
             Some(loaded) => Ok((rules::rules(loaded)?, pipeline::plan::ignore_rules(loaded)?, loaded.clone())),
@@ -157,6 +195,7 @@ impl Arguments {
             Err(errors) => return Ok(Err(errors)),
         };
         self.fields.apply(&mut loaded);
+        let configured = self.configured_check(&loaded, &inputs.paths).unwrap_or_default();
         inputs.ignore = inputs.ignore.and(&ignored);
         let mut period = Filter { since: self.since, until: self.until, ..Filter::default() };
         let context =
@@ -169,6 +208,9 @@ impl Arguments {
                 }
             });
         let options = CheckOptions {
+            model: configured.model,
+            model_options: configured.model_options,
+            starts_empty: configured.starts_empty,
             properties: properties(self),
             shrink: match self.shrink {
                 ShrinkArgument::Off => Shrink::Off,

@@ -150,7 +150,7 @@ impl TrialArguments {
         workload: &causet_harness::namespaced::ChosenWorkload,
         trial: TrialPlan,
     ) -> Result<ClusterTest, String> {
-        let mut options = CheckOptions::default();
+        let mut options = CheckOptions { follows_promises: self.property.is_empty(), ..CheckOptions::default() };
         if !self.property.is_empty() {
             options.properties.clone_from(&self.property);
         } else if !self.model.names_model() {

@@ -32,6 +32,8 @@ pub enum KeyOp {
     Delete,
     /// No state allows it.
     Impossible,
+    /// A part of a read whose result was forgotten, so that every state allows it.
+    Unchecked,
     Map(Arc<map::Op>),
     Versioned(Arc<versioned::Op>),
 }
@@ -117,6 +119,7 @@ impl Rule {
     pub(crate) fn step(&self, cell: &Cell, op: &KeyOp) -> Option<Cell> {
         match (self, cell, op) {
             (.., KeyOp::Impossible) => None,
+            (.., KeyOp::Unchecked) => Some(cell.clone()),
             (Self::Map(..), _, KeyOp::Put(value)) => Some(Cell::Map(Some(value.clone()))),
             (Self::Map(..), _, KeyOp::Delete) => Some(Cell::Map(None)),
             (Self::Map(model, _), Cell::Any, KeyOp::Map(op)) if !model.is_pure(op) => {
@@ -146,7 +149,7 @@ impl Rule {
         match (self, op) {
             (Self::Map(model, _), KeyOp::Map(op)) => model.is_pure(op),
             (Self::Versioned(model), KeyOp::Versioned(op)) => model.is_pure(op),
-            _ => matches!(op, KeyOp::Absent | KeyOp::Present | KeyOp::Holds(_) | KeyOp::Impossible),
+            _ => matches!(op, KeyOp::Absent | KeyOp::Present | KeyOp::Holds(_) | KeyOp::Impossible | KeyOp::Unchecked),
         }
     }
 
@@ -164,6 +167,21 @@ impl Rule {
             (Self::Versioned(model), KeyOp::Versioned(op)) => model.accesses(op),
             _ => None,
         }
+    }
+
+    /// The same for a part of an operation on several keys. `absent` is what a `get` returns for an absent key.
+    pub(super) fn accesses_of_part(&self, part: &KeyOp, absent: Value) -> Option<Vec<Access>> {
+        let place = Value::Nil;
+        let access = match part {
+            KeyOp::Absent => Access::Read { place, value: absent },
+            KeyOp::Present | KeyOp::AtVersion(_) => Access::Other { place, value: absent },
+            KeyOp::Holds(value) => Access::Read { place, value: value.clone() },
+            KeyOp::Put(value) => Access::Write { place, value: value.clone() },
+            KeyOp::Delete => Access::Write { place, value: absent },
+            KeyOp::Unchecked | KeyOp::Impossible => return Some(Vec::new()),
+            KeyOp::Map(_) | KeyOp::Versioned(_) => return self.accesses(part),
+        };
+        Some(vec![access])
     }
 
     pub(super) fn describe(&self, cell: &Cell) -> String {

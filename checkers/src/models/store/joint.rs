@@ -38,6 +38,14 @@ impl Joint {
         self.named.iter().map(|(_, op)| op).chain(self.rest.as_ref().map(|(_, op)| op))
     }
 
+    /// Lets any state of a key pass.
+    pub(super) fn forget(&mut self, key: &Value) {
+        match self.named.binary_search_by(|(own, _)| own.cmp(key)) {
+            Ok(at) => self.named[at].1 = KeyOp::Unchecked,
+            Err(at) => self.named.insert(at, (key.clone(), KeyOp::Unchecked)),
+        }
+    }
+
     /// The same on some keys, in ascending order, out of all that may be present. It allows at least the same orders.
     pub(crate) fn restricted(&self, keys: &[Value], all: &[Value]) -> Self {
         let named: Vec<_> = keys.iter().filter_map(|key| Some((key.clone(), self.part(key)?.clone()))).collect();

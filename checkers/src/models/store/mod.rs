@@ -167,6 +167,19 @@ impl Store {
         }
     }
 
+    /// Whether it is [restricted](Self::restricted) to one key.
+    pub(crate) fn is_of_one_key(&self) -> bool {
+        matches!(self.only.as_deref(), Some([_]))
+    }
+
+    /// Whether an operation reads or changes a key of the [restricted](Self::restricted) store.
+    pub(crate) fn is_concerned_by(&self, history: &History, index: u32) -> bool {
+        self.parse_recorded(history, index).is_ok_and(|op| match op {
+            Op::Key(..) => true,
+            Op::Joint(joint) => joint.parts().any(|part| *part != KeyOp::Unchecked),
+        })
+    }
+
     /// The model of one key, if that is enough for these operations.
     pub(crate) fn for_one_key(&self, history: &History, indices: &[u32]) -> Option<&dyn AnyModel> {
         let Some(&first) = indices.first() else { return Some(&*self.alone) };
@@ -212,7 +225,15 @@ impl Model for Store {
     }
 
     fn parse_recorded(&self, history: &History, index: u32) -> Result<Op, Unsupported> {
-        self.parse_with_key(&history.operation(index).key, &call(history, index))
+        let mut op = self.parse_with_key(&history.operation(index).key, &call(history, index))?;
+        if let Op::Joint(joint) = &mut op {
+            for key in history.forgotten_keys(index) {
+                if joint.part(key).is_some() {
+                    joint.forget(key);
+                }
+            }
+        }
+        Ok(op)
     }
 
     fn initial(&self) -> State {
@@ -239,10 +260,17 @@ impl Model for Store {
         }
     }
 
-    /// For explanations: who wrote what a `get` returned.
+    /// For explanations: who wrote what a `get` returned, or a listing if the store is restricted to one key.
     fn accesses(&self, op: &Op) -> Option<Vec<Access>> {
-        let (Op::Key(key, op), []) = (op, &self.contents[..]) else { return None };
-        let mut accesses = self.rule.accesses(op)?;
+        if !self.contents.is_empty() {
+            return None;
+        }
+
+        let (key, mut accesses) = match (op, self.only.as_deref()) {
+            (Op::Key(key, op), _) => (key, self.rule.accesses(op)?),
+            (Op::Joint(joint), Some([key])) => (key, self.rule.accesses_of_part(joint.part(key)?, self.unwritten())?),
+            (Op::Joint(_), _) => return None,
+        };
         for access in &mut accesses {
             if let Access::Read { place, .. } | Access::Write { place, .. } | Access::Other { place, .. } = access {
                 place.clone_from(key);

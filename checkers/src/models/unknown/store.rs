@@ -119,6 +119,7 @@ fn reveal(model: &UnknownKey, cell: &key::Cell, op: &KeyOp) -> Vec<key::Cell> {
             model.step(cell, op, &mut next);
             next
         }
+        KeyOp::Unchecked => vec![cell.clone()],
         KeyOp::Impossible | KeyOp::AtVersion(_) | KeyOp::Versioned(_) => Vec::new(),
     }
 }
@@ -133,6 +134,7 @@ fn reveal_versioned(model: &VersionedKv, state: &versioned::State, op: &KeyOp) -
         KeyOp::Put(value) => versioned::Op::plain_change(Some(value.clone())),
         KeyOp::Delete => versioned::Op::plain_change(None),
         KeyOp::Versioned(op) => versioned::Op::clone(op),
+        KeyOp::Unchecked => return vec![state.clone()],
         KeyOp::Impossible | KeyOp::Map(_) => return Vec::new(),
     };
 

@@ -9,6 +9,7 @@ mod survey;
 mod unseen;
 
 pub(super) use shapes::Op;
+pub(crate) use shapes::wrapped_value;
 pub(crate) use survey::VersionSurvey;
 
 use super::several_keys;
@@ -30,6 +31,8 @@ pub struct VersionedKv {
     etags: Value,
     /// Whether a `delete` without a condition says nothing by returning true.
     ignores_deletes: bool,
+    /// Whether `put {"value": v}` writes v, and not the map.
+    unwraps: bool,
 }
 
 /// How the version after a change follows from the one before it.
@@ -124,6 +127,12 @@ pub(super) static ENTRY: ModelEntry = ModelEntry {
             guess: None,
         },
         OptionDoc {
+            name: "inputs",
+            summary: "what `put {\"value\": v}` without a condition writes: v (`wrapped`), or the map (`plain`)",
+            default: "auto",
+            guess: None,
+        },
+        OptionDoc {
             name: "etags",
             summary: "for opaque versions, the list of values that each may stand for",
             default: "those that the history shows",
@@ -142,21 +151,20 @@ pub(crate) struct ChangedVersions {
     pub created: Option<Value>,
 }
 
-impl VersionedKv {
-    pub(crate) fn versions_of_change(&self, history: &crate::history::History, index: u32) -> Option<ChangedVersions> {
-        let Ok(Op::Change { value, condition, outcome: Outcome::Applied(created) }) =
-            self.parse_recorded(history, index)
-        else {
-            return None;
-        };
+impl Op {
+    /// `None` unless it is a change that succeeded.
+    pub(crate) fn changed_versions(&self) -> Option<ChangedVersions> {
+        let Self::Change { value, condition, outcome: Outcome::Applied(created) } = self else { return None };
         let replaced = match condition {
-            Condition::Version(version) => Some(version),
+            Condition::Version(version) => Some(version.clone()),
             Condition::Absent => Some(Value::Int(0)),
             _ => None,
         };
-        Some(ChangedVersions { replaced, created: if value.is_some() { created } else { Some(Value::Int(0)) } })
+        Some(ChangedVersions { replaced, created: if value.is_some() { created.clone() } else { Some(Value::Int(0)) } })
     }
+}
 
+impl VersionedKv {
     /// The model with these options; `auto` is `opaque` and `none`.
     ///
     /// # Errors
@@ -180,9 +188,14 @@ impl VersionedKv {
             Some(Some("ignored")) => true,
             Some(_) => return Err(("deletes", "auto, found or ignored")),
         };
+        let unwraps = match options.get("inputs").map(Value::as_str) {
+            None | Some(Some("auto" | "plain")) => false,
+            Some(Some("wrapped")) => true,
+            Some(_) => return Err(("inputs", "auto, wrapped or plain")),
+        };
         match options.value("etags") {
             etags @ (Value::Nil | Value::Map(_)) => {
-                Ok(Self { initial: options.value("initial"), scheme, layout, etags, ignores_deletes })
+                Ok(Self { initial: options.value("initial"), scheme, layout, etags, ignores_deletes, unwraps })
             }
             _ => Err(("etags", "a map from versions to lists of values")),
         }
@@ -316,7 +329,7 @@ impl Model for VersionedKv {
         let is_flag =
             call.function == "delete" && call.input.is_nil() && call.output.and_then(Value::as_bool).is_some();
         let call = &if is_flag && self.ignores_deletes { Call { output: Some(&Value::Nil), ..*call } } else { *call };
-        let mut op = self.layout.parse(call)?;
+        let mut op = self.layout.parse(call, self.unwraps)?;
         let (reported, expected) = op.versions();
         match self.scheme {
             Scheme::Ignored if expected.is_some() => {

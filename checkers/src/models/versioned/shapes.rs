@@ -3,7 +3,7 @@
 use crate::history::Value;
 use crate::models::values::{bad_input, bad_output, unknown_function};
 use crate::models::{Call, Unsupported, was_there};
-use crate::vocabulary::fields::{APPLIED, CONDITION, CONTENT, ERROR_PART, FOUND, VERSION};
+use crate::vocabulary::fields::{APPLIED, CONDITION, CONTENT, ERROR_PART, FOUND, STORED, VERSION};
 use crate::vocabulary::outcomes::{MISMATCH, is_acknowledgment, looks_like_error};
 use crate::vocabulary::{is_among, is_unset, named, parts};
 
@@ -83,6 +83,11 @@ fn condition(expected: Option<&Value>) -> Condition {
     }
 }
 
+/// The value in an input such as `{"value": v}`, which has nothing else.
+pub(crate) fn wrapped_value(input: &Value) -> Option<&Value> {
+    parts(input, [STORED])?[0]
+}
+
 /// The field that may repeat how an operation ended.
 fn error_word(error: Option<&Value>) -> Option<&Value> {
     error.filter(|error| !is_unset(error) && !is_acknowledgment(error))
@@ -98,12 +103,18 @@ impl Layout {
         }
     }
 
-    pub(super) fn parse(self, call: &Call<'_>) -> Result<Op, Unsupported> {
+    /// With `unwraps`, `put {"value": v}` is a put of v without a condition.
+    pub(super) fn parse(self, call: &Call<'_>, unwraps: bool) -> Result<Op, Unsupported> {
         if matches!(call.function, "get" | "read") {
             let seen = |output| self.seen(output).ok_or_else(|| bad_output(call, "a value, or {value, version}"));
             return call.output.map(seen).transpose().map(Op::Get);
         }
-        let (value, mut condition) = self.change(call)?;
+        let (value, mut condition) = match wrapped_value(call.input) {
+            Some(value) if unwraps && matches!(call.function, "put" | "write") => {
+                (Some(value.clone()), Condition::None)
+            }
+            _ => self.change(call)?,
+        };
         let is_plain_delete = value.is_none() && condition == Condition::None;
         // A number may be a version.
         let found = call.output.filter(|output| is_plain_delete && matches!(output, Value::Str(_))).and_then(was_there);

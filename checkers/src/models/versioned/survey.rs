@@ -4,7 +4,7 @@
 //! specify a version and never learn the new one. Otherwise they are `increasing`. If the data suggests counting and
 //! only that is violated, the verdict is unknown until the option `versions` is set.
 
-use super::shapes::{Condition, Layout, Op, Outcome, version};
+use super::shapes::{Condition, Layout, Op, Outcome, version, wrapped_value};
 use crate::history::{History, Operation, Status, Value};
 use crate::models::Options;
 use crate::specification::call;
@@ -16,7 +16,7 @@ use std::collections::{BTreeMap, BTreeSet};
 
 /// What the operations of a history show of its versions.
 pub(crate) struct VersionSurvey {
-    /// Values for the options `pairs`, `versions` and `etags`.
+    /// Values for the options `pairs`, `inputs`, `versions` and `etags`.
     pub(crate) options: Vec<(&'static str, Value)>,
     /// An operation with a version, if versions may be counted although that is not certain.
     pub(crate) may_count: Option<u32>,
@@ -70,6 +70,24 @@ fn layout(history: &History) -> Layout {
     }
 }
 
+/// Whether `{"value": v}` is the input of a conditional put that lacks its condition. A read that returns such a map as the value
+/// shows that it is a document.
+fn has_wrapped_inputs(history: &History, layout: Layout) -> bool {
+    let inputs = || with_names(history, &["put", "write", "cas"]).map(|op| &op.input);
+    let is_conditional = |input: &Value| named(input, CONDITION).or(named(input, VERSION)).is_some();
+    let failures = history.failures().iter().map(|op| &op.input);
+    if !inputs().any(|input| wrapped_value(input).is_some()) || !inputs().chain(failures).any(is_conditional) {
+        return false;
+    }
+
+    let is_document = |index: u32| match layout.parse(&call(history, index), false) {
+        Ok(Op::Get(Some((value, _)))) => wrapped_value(&value).is_some(),
+        _ => false,
+    };
+    let is_twice_wrapped = |input: &Value| wrapped_value(input).and_then(wrapped_value).is_some();
+    inputs().any(is_twice_wrapped) || !(0..history.len() as u32).any(is_document)
+}
+
 impl VersionSurvey {
     /// Whether a history has conditions, or versions beside the values. A document that is read as it was written has neither.
     pub(crate) fn recognizes(history: &History) -> bool {
@@ -116,7 +134,13 @@ impl VersionSurvey {
             Some("none") => Layout::Fields,
             _ => layout(history),
         };
-        let parse = |index: u32| Some((index, history.operation(index), layout.parse(&call(history, index)).ok()?));
+        let unwraps = match options.get("inputs").and_then(Value::as_str) {
+            Some("wrapped") => true,
+            Some("plain") => false,
+            _ => has_wrapped_inputs(history, layout),
+        };
+        let parse =
+            |index: u32| Some((index, history.operation(index), layout.parse(&call(history, index), unwraps).ok()?));
         let ops: Vec<Parsed<'_>> = (0..history.len() as u32).filter_map(parse).collect();
         let has_name = |names: &[&str]| {
             ops.iter().any(|(_, op, _)| named(&op.input, names).or(named(&op.output, names)).is_some())
@@ -153,6 +177,9 @@ impl VersionSurvey {
         };
         let stated = options.get("versions").and_then(Value::as_str).filter(|stated| *stated != "auto");
         let mut options = vec![("pairs", Value::str(pairs)), ("versions", Value::str(scheme))];
+        if unwraps {
+            options.push(("inputs", Value::str("wrapped")));
+        }
         options.extend((stated.unwrap_or(scheme) == "opaque").then(|| ("etags", etags(history, &ops))));
         let is_open = stated.is_none();
         let has_conditions = ops.iter().any(|(.., op)| op.versions().1.is_some());

@@ -177,7 +177,7 @@ impl Partition<'_> {
             because,
             states: scene.states(table),
             engine,
-            conclusion: None,
+            ..Counterexample::default()
         }
         .limited(is_limited)
     }

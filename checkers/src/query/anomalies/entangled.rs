@@ -16,6 +16,7 @@ use crate::explain::AnomalyName;
 use crate::history::Value;
 use crate::isolation::LevelScope;
 use crate::models::Access;
+use crate::models::store::Store;
 use crate::order::Sort;
 use crate::query::Prepared;
 use crate::query::transactions::level_of;
@@ -37,13 +38,60 @@ pub(super) fn anomaly(check: &Prepared<'_>, object: &Violated<'_>) -> Option<Con
     }
 
     check.custom.is_none().then_some(())?;
-    object.first_to_meet(updates::lost_update).or_else(|| stale_read(check, object))
+    if check.is_store() {
+        return of_wrong_key(check, object);
+    }
+    object
+        .first_to_meet(updates::lost_update)
+        .or_else(|| stale_read(check, object))
+        .or_else(|| updates::ignored_condition(check, object))
+}
+
+/// The anomaly that the wrong key of a store would have if each listing were a read of that key alone.
+fn of_wrong_key(check: &Prepared<'_>, group: &Violated<'_>) -> Option<Conclusion> {
+    with_wrong_key(check, group, |object| {
+        let found = object
+            .first_to_meet(reads::anomaly)
+            .or_else(|| object.first_to_meet(updates::lost_update))
+            .or_else(|| stale_read(check, object));
+        match found {
+            Some(found) => object.as_lost_update(&found).or(Some(found)),
+            None => updates::ignored_condition(check, object),
+        }
+    })
+}
+
+/// [`Violated::as_lost_update`] for a group of keys.
+pub(super) fn lost_update_in_store(
+    check: &Prepared<'_>,
+    group: &Violated<'_>,
+    found: &Conclusion,
+) -> Option<Conclusion> {
+    with_wrong_key(check, group, |object| object.as_lost_update(found))
+}
+
+fn with_wrong_key(
+    check: &Prepared<'_>,
+    group: &Violated<'_>,
+    name: impl FnOnce(&Violated<'_>) -> Option<Conclusion>,
+) -> Option<Conclusion> {
+    // A key that nothing joins to others is checked alone, and so is the whole group.
+    let key = match &group.example.wrong_keys[..] {
+        [] if group.example.partition.is_nil() => return None,
+        [] => &group.example.partition,
+        [key] => key,
+        _ => return None,
+    };
+    let store = check.model.as_any().downcast_ref::<Store>()?.restricted(std::slice::from_ref(key));
+    let indices = Vec::from_iter(group.indices.iter().copied().filter(|&it| store.is_concerned_by(check.history, it)));
+    name(&Violated { model: &store, indices: &indices, ..group.clone() })
 }
 
 fn stale_read(check: &Prepared<'_>, object: &Violated<'_>) -> Option<Conclusion> {
     let history = check.history;
     let has_footprint = |&index: &u32| matches!(object.model.footprint(history, index), Ok(Some(_)));
-    if !check.has_single_values() || !object.is_about_linearizability() || !object.indices.iter().all(has_footprint) {
+    let has_one_value = check.has_single_values() || object.is_key_of_store();
+    if !has_one_value || !object.is_about_linearizability() || !object.indices.iter().all(has_footprint) {
         return None;
     }
 
@@ -60,15 +108,20 @@ fn stale_read(check: &Prepared<'_>, object: &Violated<'_>) -> Option<Conclusion>
     let budget = check.query.budget.for_explanation(Some(MAX_STEPS), 0);
     let mut reads = object.suspects().into_iter().filter(|&index| object.only_reads(index)).take(MAX_READS);
     reads.find_map(|read| {
-        let (position, seen) = (indices.binary_search(&read).ok()?, value_after(object, read)?);
+        let (position, seen) = (indices.binary_search(&read).ok()?, accesses(object, read).pop()?);
+        let differs = |value: Value| match &seen {
+            Access::Read { value: own, .. } | Access::Write { value: own, .. } => value != *own,
+            // A listing of keys alone shows only that the key is there.
+            Access::Other { value: absent, .. } => object.is_key_of_store() && value == *absent,
+            Access::Members(_) => false,
+        };
         let holds_if_overlapping = |other: u32| {
             let variant = prefix.clone().with_call(position, history.operation(other).ret);
             holds_from_any_start(check, object, &variant, &starts, &budget) == Some(true)
         };
 
         let mut earlier = indices.clone();
-        earlier
-            .retain(|&other| object.precedes(other, read) && value_after(object, other).is_some_and(|it| it != seen));
+        earlier.retain(|&other| object.precedes(other, read) && value_after(object, other).is_some_and(differs));
         earlier.order_by_key(|&other| (Reverse(history.operation(other).ret), !object.is_shown(other)));
         earlier.last().filter(|&&first| holds_if_overlapping(first))?;
 

@@ -31,8 +31,9 @@ use super::clocks::duration;
 use super::redis::ATOMIC;
 use crate::budget::{Shrink, Stop};
 use crate::explain::{AnomalyName, Sentence, brief, concluding_step, shorten, words};
-use crate::history::{History, Status, Value};
+use crate::history::{History, Status, Value, is_joint, parts, steps};
 use crate::models::redis::RedisString;
+use crate::models::store::Store;
 use crate::models::{AnyModel, Options, UnorderedQueue};
 use crate::order::Sort;
 use crate::properties::linearizability::{TIED_KEYS, refusal};
@@ -41,6 +42,7 @@ use crate::verdict::{Because, Clause, Conclusion, Counterexample};
 use legal::LegalResults;
 use std::cell::Cell;
 use std::cmp::Reverse;
+use std::collections::BTreeSet;
 
 /// The maximum number of passes over an object. Each operation and place that is examined costs one.
 const MAX_PASSES: usize = 24;
@@ -107,7 +109,10 @@ pub(super) fn add_conclusion(
     // The name of a cycle behind a seeding transaction gives way to that of a stale read, which baselines may have.
     let is_settled = defined.is_some() || has_name && !object.is_seeded();
     let newly_named = if is_settled { None } else { entangled::anomaly(check, &object) };
-    let renamed = newly_named.or_else(|| object.as_lost_update(defined.as_ref()?));
+    let renamed = newly_named.or_else(|| match check.is_store() {
+        true => entangled::lost_update_in_store(check, &object, defined.as_ref()?),
+        false => object.as_lost_update(defined.as_ref()?),
+    });
     let former_mark = renamed.as_ref().map(|renamed| renamed.formerly(defined.as_ref().unwrap_or(&stated).name()));
     let mut defined = renamed.or(defined);
     let has_context = !check.has_transactions() && check.custom.is_none();
@@ -133,7 +138,9 @@ pub(super) fn add_conclusion(
         conclusion.clauses.push(Clause { text: format!("; {}", loss.text), operation: Some(loss.from) });
     }
 
+    let wrong_keys = wrong_keys(check, example, &conclusion);
     example.because.extend(context.into_iter().flatten());
+    example.wrong_keys = wrong_keys;
     if is_defined {
         example.because.retain(|step| step.kind != "anomaly");
         example.because.extend(former_mark.flatten());
@@ -142,6 +149,24 @@ pub(super) fn add_conclusion(
         example.because[position].text += &conclusion.legal_results();
     }
     example.conclusion = Some(conclusion);
+}
+
+/// The keys of a group whose results are wrong. The engines name those that the violation needs, which may be more.
+fn wrong_keys(check: &Prepared<'_>, example: &Counterexample, conclusion: &Conclusion) -> Vec<Value> {
+    let culprit = check.history.operation(conclusion.operation);
+    let is_joined = check.history.joins_keys() && check.is_store() || check.history.steps().keys.len() > 1;
+    if !is_joined {
+        return Vec::new();
+    }
+    if check.is_store() && !is_joint(check.history.function(conclusion.operation as usize)) {
+        return vec![culprit.key.clone()];
+    }
+    if !example.wrong_keys.is_empty() {
+        return example.wrong_keys.clone();
+    }
+
+    let steps = steps(culprit).unwrap_or_default().iter().filter_map(parts);
+    BTreeSet::from_iter(steps.map(|(_, key, _)| key)).into_iter().cloned().collect()
 }
 
 /// The legal results of the failed operation; `None` if none is found within the limits. Without real time, no operation fails
@@ -241,6 +266,11 @@ impl Violated<'_> {
     fn allows_pass(&self) -> bool {
         let passes = self.passes.replace(self.passes.get() + 1);
         passes < 2 || passes < MAX_PASSES && self.stop.raised().is_none()
+    }
+
+    /// Whether it is one key of a store whose keys are joined.
+    fn is_key_of_store(&self) -> bool {
+        self.model.as_any().downcast_ref::<Store>().is_some_and(Store::is_of_one_key)
     }
 
     fn is_about_linearizability(&self) -> bool {

@@ -1,10 +1,13 @@
 //! Lost updates: two conditional writes replaced the same value or version, and it was not written again between them.
-//! Or one succeeded although another write had replaced what it expected.
+//! Or one succeeded although its condition did not hold.
 
+use super::legal::{MAX_STEPS, holds_from_any_start};
 use super::{Violated, short};
 use crate::explain::{AnomalyName, Sentence};
 use crate::history::Value;
-use crate::models::{Access, VersionedKv};
+use crate::models::store::{self, KeyOp, Store};
+use crate::models::{Access, ChangedVersions, Model, Start, VersionedKv};
+use crate::query::Prepared;
 use crate::verdict::Conclusion;
 
 pub(super) fn lost_update(object: &Violated<'_>, write: u32) -> Option<Conclusion> {
@@ -44,6 +47,52 @@ pub(super) fn overwrite(object: &Violated<'_>, stale: &Conclusion) -> Option<Con
     Some(Conclusion::new(AnomalyName::LostUpdate, stale.operation, stale.other, sentence))
 }
 
+/// The operation that no order includes, if it is a conditional write that succeeded, and the version that it returned is not to blame.
+pub(super) fn ignored_condition(check: &Prepared<'_>, object: &Violated<'_>) -> Option<Conclusion> {
+    let write = object.example.failed_at.filter(|_| object.is_about_linearizability())?;
+    replaced_by(object, write)?;
+
+    if versions_of_change(object, write).is_some_and(|change| change.created.is_some()) {
+        let has_returned = |index: u32| object.history.operation(index).ret <= object.history.operation(write).ret;
+        let mut indices = Vec::from_iter(object.not_after(write).chain([write]));
+        indices.sort_unstable();
+
+        let position = indices.binary_search(&write).ok()? as u32;
+        let mut prefix = object.history.part(&indices).with_results([(position, Value::Bool(true))]);
+        prefix.forget_outcomes((0..).zip(&indices).filter(|(_, index)| !has_returned(**index)).map(|(at, _)| at));
+        let budget = check.query.budget.for_explanation(Some(MAX_STEPS), 0);
+        let start = if object.knows_start() { Start::Absent } else { Start::Unknown };
+        if holds_from_any_start(check, object, &prefix, &[start], &budget)? {
+            return None;
+        }
+    }
+
+    let claim = format!("{} succeeded", object.call(write));
+    let changes = object.example.operations.iter().copied().filter(|&other| !object.only_reads(other));
+    let missed =
+        changes.filter(|&other| object.precedes(other, write)).max_by_key(|&it| object.history.operation(it).ret);
+    let sentence =
+        match missed.filter(|&other| replaced_by(object, write).is_some_and(|it| !may_write(object, other, &it))) {
+            Some(other) => object.missed(claim, other, write),
+            None => Sentence::about(write, claim).say(", but its condition did not hold"),
+        };
+    Some(Conclusion::new(AnomalyName::LostUpdate, write, missed.or(Some(write)), sentence))
+}
+
+/// The versions that an operation names, if it is a successful change of a `versioned-kv`.
+fn versions_of_change(object: &Violated<'_>, index: u32) -> Option<ChangedVersions> {
+    let Violated { history, model, .. } = *object;
+    if let Some(versioned) = model.as_any().downcast_ref::<VersionedKv>() {
+        return versioned.parse_recorded(history, index).ok()?.changed_versions();
+    }
+
+    let store = model.as_any().downcast_ref::<Store>().filter(|store| store.is_of_one_key())?;
+    match store.parse_recorded(history, index).ok()? {
+        store::Op::Key(_, KeyOp::Versioned(op)) => op.changed_versions(),
+        _ => None,
+    }
+}
+
 #[derive(PartialEq)]
 enum Replaced {
     Value(Value),
@@ -53,13 +102,14 @@ enum Replaced {
 /// What an operation expected, if it is a conditional write that succeeded and changed something.
 fn replaced_by(object: &Violated<'_>, index: u32) -> Option<Replaced> {
     let Violated { history, model, .. } = *object;
-    let versioned = model.as_any().downcast_ref::<VersionedKv>();
-    if let Some(version) = versioned.and_then(|model| model.versions_of_change(history, index)?.replaced) {
+    if let Some(version) = versions_of_change(object, index).and_then(|change| change.replaced) {
         return Some(Replaced::Version(version));
     }
 
     match &model.footprint(history, index).ok()??[..] {
-        [Access::Read { place: Value::Nil, value: old }, Access::Write { value: new, .. }] => {
+        [Access::Read { place, value: old }, Access::Write { value: new, .. }]
+            if place.is_nil() || object.is_key_of_store() =>
+        {
             (object.is_ok(index) && old != new).then(|| Replaced::Value(old.clone()))
         }
         _ => None,
@@ -76,9 +126,7 @@ fn may_write(object: &Violated<'_>, index: u32, replaced: &Replaced) -> bool {
             _ => !object.only_reads(index),
         },
         Replaced::Version(version) => {
-            let change =
-                model.as_any().downcast_ref::<VersionedKv>().and_then(|it| it.versions_of_change(history, index));
-            change.is_some_and(|change| change.created.as_ref() == Some(version))
+            versions_of_change(object, index).is_some_and(|change| change.created.as_ref() == Some(version))
         }
     }
 }

@@ -6,7 +6,7 @@
 use super::cells::brief;
 use super::infer::stated_unit;
 use super::kind::Kind;
-use super::recorded_unit::{UNIT_FIELD, states_nanoseconds};
+use super::recorders::{UNIT_FIELD, states_nanoseconds};
 use super::says::Fields;
 use crate::Reading;
 use crate::options::history::HistoryMapping;

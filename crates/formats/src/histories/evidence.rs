@@ -2,7 +2,7 @@
 
 use super::cells::name_of;
 use crate::options::history::{HistoryMapping, Meaning};
-use crate::text::names::{field, fields, plain_name, word};
+use crate::text::names::{field, fields, leaves, plain_name, word};
 use causet_checkers::history::Value;
 use causet_checkers::vocabulary::fields::{CONDITION, VERSION_BESIDE};
 use causet_checkers::vocabulary::is_unset;
@@ -28,6 +28,28 @@ pub(super) fn last_name(path: &str) -> String {
     plain_name(path.rsplit('.').next().unwrap_or(path))
 }
 
+/// Whether the `etag` of a change is the one in its response, as in the logs of object stores. The one that it expects would have
+/// another field if there are conditions, and else an earlier record would have shown it.
+fn is_etag_a_result(mapping: &HistoryMapping, sample: &[Value], is_get: &dyn Fn(&&Value) -> bool) -> bool {
+    let etag = |record: &'_ Value| field(record, "etag").filter(|etag| !is_unset(etag)).cloned();
+    let states_condition =
+        |record: &Value| CONDITION.iter().chain(&["ifnonematch"]).any(|name| field(record, name).is_some());
+    if mapping.roles.keys().any(|path| last_name(path) == "etag") || sample.iter().all(|record| etag(record).is_none())
+    {
+        return false;
+    }
+    if sample.iter().any(states_condition) {
+        return true;
+    }
+
+    let mut changes = sample.iter().enumerate().filter(|(_, record)| !is_get(record));
+    let Some((position, first)) = changes.find_map(|(position, record)| Some((position, etag(record)?))) else {
+        return true;
+    };
+    let mut earlier = sample[..position].iter().flat_map(|record| leaves(fields(record)));
+    earlier.all(|(_, value)| *value != first)
+}
+
 impl Evidence {
     pub(super) fn of(mapping: &HistoryMapping, sample: &[Value]) -> Self {
         let name = |record: &Value| {
@@ -40,6 +62,10 @@ impl Evidence {
         let conditions: BTreeSet<Value> =
             sample.iter().flat_map(|record| CONDITION.iter().filter_map(move |name| set(record, name))).collect();
         let is_result = |version: &&str| {
+            if *version == "etag" && is_etag_a_result(mapping, sample, &is_get) {
+                return true;
+            }
+
             let versioned = |record: &Value| {
                 let paths = [&mapping.input, &mapping.output, &mapping.value].into_iter().flatten();
                 let mut values = paths.flat_map(|paths| paths.all()).filter_map(|path| field(record, path));

@@ -10,7 +10,7 @@
 
 use super::advice::{self, Guess, Sighting};
 use super::kind::Kind;
-use super::recorded_unit::states_nanoseconds;
+use super::recorders::is_statement;
 use super::suspects::Suspects;
 use crate::outcome::{UnreadField, UnreadKind};
 use crate::stream::at::At;
@@ -110,7 +110,7 @@ impl Inventory {
 
     /// Notes a field of an operation that nothing has read.
     pub(super) fn note(&mut self, at: At, function: &str, (path, value): (&str, &Value)) {
-        if states_nanoseconds(path, value) {
+        if is_statement(path, value) {
             return;
         }
         let Some(sighting) = self.sighting(at, path) else { return };

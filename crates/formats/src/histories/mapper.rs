@@ -9,6 +9,7 @@ use super::infer;
 use super::infer::Inferred;
 use super::kind::Kind;
 use super::pending::PendingCalls;
+use super::recorders;
 use super::refusal::Refusal;
 use super::roles::{Leftovers, Roles};
 use super::says::{Fields, Says};
@@ -20,7 +21,7 @@ use crate::outcome::Skip;
 use crate::stream::at::At;
 use crate::text::names::{covers, field, fields, plain_name, same_name, word};
 use crate::{KeyMode, Reading, Source};
-use causet_checkers::history::{HistoryBuilder, Value};
+use causet_checkers::history::{HistoryBuilder, MarkedFault, Value};
 use causet_checkers::vocabulary::fields::ERROR;
 use causet_checkers::vocabulary::operations::{
     COLLECTIONS, DELETES, SYNONYMS, has_no_result, is_acquire, is_observation, null_is_answer,
@@ -40,6 +41,8 @@ pub(super) struct Mapper {
     pub(super) pending: PendingCalls,
     /// By function: the first record that only the default of `process` has given to the nemesis.
     markers: BTreeMap<String, At>,
+    /// The faults so far, if a recorder of causet has written the file.
+    faults: Option<Vec<MarkedFault>>,
     pub(super) clock: Clock,
     /// Whether the records are events in JSON.
     pub(super) has_json_events: bool,
@@ -112,6 +115,7 @@ impl Mapper {
             is_literal,
             pending: PendingCalls::default(),
             markers: BTreeMap::new(),
+            faults: recorders::has_written(sample).then(Vec::new),
             clock,
             has_json_events: false,
             doubtful: None,
@@ -146,6 +150,9 @@ impl Mapper {
             let is_default = mapping.process_paths().iter().any(|path| at(record, Some(path), "process").is_none());
             if let Some(name) = name_of(mapping, record).ok().flatten().filter(|_| is_default) {
                 self.markers.entry(mapping.function(&name).to_owned()).or_insert(at_record);
+            }
+            if let Some(faults) = &mut self.faults {
+                faults.push(recorders::fault(record)?);
             }
             return Ok(Says::Nemesis);
         }
@@ -525,6 +532,8 @@ impl Mapper {
             into.history.set_initial(Value::str(""));
         }
         self.clock.report(into);
+        into.history.set_whole_values(self.faults.is_some());
+        self.faults.into_iter().flatten().for_each(|fault| into.history.mark_fault(fault));
         // The format defines the unit of an event's `time`, unless that had to be guessed from its fraction.
         let has_own_time = mapping.time.as_deref().is_none_or(|path| path == "time") && mapping.time_unit.is_none();
         into.history.unstated_mut().time_unit = !(self.clock.knows_unit() || self.has_json_events && has_own_time);

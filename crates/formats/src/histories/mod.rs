@@ -32,7 +32,7 @@ mod pending;
 pub(super) mod plume;
 pub(super) mod porcupine_kv;
 pub(super) mod propose;
-mod recorded_unit;
+mod recorders;
 mod refusal;
 mod roles;
 pub(super) mod rule_roles;

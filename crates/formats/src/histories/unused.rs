@@ -4,7 +4,7 @@ use super::cells::{is_zero, read_by};
 use super::infer::is_among;
 use super::inventory::Inventory;
 use super::kind::Kind;
-use super::recorded_unit::states_nanoseconds;
+use super::recorders::is_statement;
 use super::roles::Leftovers;
 use super::says::{Fields, Says};
 use super::suspects::{Suspects, is_of_call, may_be_result};
@@ -361,7 +361,7 @@ impl<'r> Further<'r> {
             .enumerate()
             .map(|(at, item)| (Cow::Owned(at.to_string()), item));
         for (name, value) in fields(record).map(|(name, value)| (Cow::Borrowed(name), value)).chain(items) {
-            if is_used(value, &self.used, 0) || depth == 0 && states_nanoseconds(&name, value) {
+            if is_used(value, &self.used, 0) || depth == 0 && is_statement(&name, value) {
                 continue;
             }
             let is_other = is_other || is_used(value, &self.misplaced, 0);

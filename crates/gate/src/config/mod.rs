@@ -137,6 +137,8 @@ pub struct Check {
     pub model: Option<Spanned<String>>,
     /// Options of the model by name.
     pub model_option: BTreeMap<String, Spanned<toml::Value>>,
+    /// Whether the store was empty when the recording began, so that no value can be from before it.
+    pub starts_empty: bool,
     /// The ids of the properties, including that of `at-least`; none: linearizable, or what a Jepsen run promises.
     #[serde(deserialize_with = "lists::spanned")]
     pub property: Vec<Spanned<String>>,
@@ -397,6 +399,7 @@ pub struct Suppress {
     pub until: Option<Spanned<toml::Value>>,
     /// The object of a race, as a glob.
     pub object: Option<String>,
-    /// The anomaly of a violation, such as `stale-read`.
-    pub anomaly: Option<Spanned<String>>,
+    /// The anomalies of a violation, such as `stale-read`; none: any.
+    #[serde(default, deserialize_with = "lists::spanned", skip_serializing_if = "Vec::is_empty")]
+    pub anomaly: Vec<Spanned<String>>,
 }

@@ -41,6 +41,7 @@ class Operation:
         self.input = request["input"]
         self.traceparent = request.get("traceparent")
         self.server: str | None = None
+        self.promise: str | None = None
 
     def served_by(self, node: object) -> None:
         self.server = str(getattr(node, "name", node))
@@ -129,7 +130,8 @@ class Client:
 
     def encode(self, **reply: Json) -> str:
         server = self.operation.server if self.operation else None
-        return json.dumps({**reply, "server": server}, allow_nan=False, default=as_list)
+        promise = self.operation.promise if self.operation else None
+        return json.dumps({**reply, "server": server, "promise": promise}, allow_nan=False, default=as_list)
 
     def describe(self, error: Exception) -> str:
         """One line, with the place in the client's file. Each different one is logged once with its traceback."""

@@ -11,8 +11,8 @@ use crate::formats::{json_text, json_value};
 use crate::node::{ClientOperation, Random};
 use crate::runner::workloads::Contention;
 use crate::runner::{CallError, ChildProcess, ClientConnection, OperationCall, OperationSource, last_words, lock};
-use causet_checkers::beginning;
 use causet_checkers::history::Value;
+use causet_checkers::{Promised, beginning};
 use causet_platform::external::{ModelProgram, python_command};
 use serde::Deserialize;
 use serde_json::{Value as Json, json};
@@ -38,14 +38,17 @@ enum Reply {
         #[serde(default)]
         output: Json,
         server: Option<String>,
+        promise: Option<String>,
     },
     Fail {
         server: Option<String>,
         error: Option<String>,
+        promise: Option<String>,
     },
     Info {
         server: Option<String>,
         error: Option<String>,
+        promise: Option<String>,
     },
 }
 
@@ -87,6 +90,8 @@ pub(super) struct ClientProcess {
     pub declared: Declaration,
     /// The server that the last reply has named.
     server: Option<String>,
+    /// What it has promised for its operation.
+    promise: Option<String>,
     input: ChildStdin,
     lines: Receiver<Vec<u8>>,
     /// Whether each request has had its reply.
@@ -155,6 +160,7 @@ impl ClientProgram {
         let mut process = ClientProcess {
             declared: Declaration::default(),
             server: None,
+            promise: None,
             input,
             lines,
             is_in_step: true,
@@ -191,6 +197,7 @@ impl ClientProcess {
     pub(super) fn ask(&mut self, request: &Json, timeout: Duration) -> Result<Json, CallError> {
         self.is_in_step = false;
         self.server = None;
+        self.promise = None;
         // A process that has ended may have said why.
         let _ = self.input.write_all(format!("{request}\n").as_bytes());
         let line = self.lines.recv_timeout(timeout).map_err(|error| match error {
@@ -205,8 +212,11 @@ impl ClientProcess {
         })?;
         self.is_in_step = true;
         let reason = |error: Option<String>| error.unwrap_or_else(|| "the client gave no reason".to_owned());
-        let (Reply::Ok { server, .. } | Reply::Fail { server, .. } | Reply::Info { server, .. }) = &reply;
+        let (Reply::Ok { server, promise, .. }
+        | Reply::Fail { server, promise, .. }
+        | Reply::Info { server, promise, .. }) = &reply;
         self.server.clone_from(server);
+        self.promise.clone_from(promise);
         match reply {
             Reply::Ok { output, .. } => Ok(output),
             Reply::Fail { error, .. } => Err(CallError::Failed(reason(error))),
@@ -237,6 +247,10 @@ impl ClientConnection for ProgramConnection<'_> {
         let server = process.server.as_deref().map(|server| self.program.node_called(server)).transpose()?;
         if server.is_some() || self.program.nodes > 1 && process.declared.routes != Some(false) {
             call.routed_to(server);
+        }
+        if let Some(promise) = process.promise.take() {
+            Promised::parse(&promise).map_err(|error| CallError::Fatal(format!("the client's promise: {error}")))?;
+            call.promise = Some(promise);
         }
         value_of(&output?)
     }

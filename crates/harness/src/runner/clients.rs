@@ -249,6 +249,7 @@ impl<'a> Client<'a> {
             timeout: trial.timeout,
             span: traces.new_span(None),
             events: Vec::new(),
+            promise: None,
             attempts: Vec::new(),
             served_by: ServedBy::Addressee,
             clock: *clock,
@@ -258,7 +259,7 @@ impl<'a> Client<'a> {
         let end_ns = clock.now_ns();
         call.end_attempt(end_ns);
         let attempt_spans: Vec<u64> = (0..call.attempts.len()).map(|at| call.attempt_span(at)).collect();
-        let OperationCall { span, events, attempts, served_by, .. } = call;
+        let OperationCall { span, events, attempts, served_by, promise, .. } = call;
         let result = lock(source).response(self.index, &operation, result);
         let output = result.as_ref().ok().cloned();
         self.follow_up = output.as_ref().and_then(|_| lock(source).follow_up(&operation));
@@ -288,7 +289,10 @@ impl<'a> Client<'a> {
             attempts,
             span_id: span.parent_id,
         };
-        let declared = cluster.declared(&performed.operation).final_if(self.reads_finally && self.stage.converges);
+        let declared = cluster
+            .declared(&performed.operation)
+            .promising(promise)
+            .final_if(self.reads_finally && self.stage.converges);
         let recorded = Recorded { performed, error, served_by, is_read, declared };
         if !cluster.traces_operations() {
             let span = self.operation_span(&recorded, span, end_ns);

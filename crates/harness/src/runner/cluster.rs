@@ -321,6 +321,8 @@ pub struct OperationCall<'a> {
     pub span: TraceParent,
     /// Events for that span.
     pub events: Vec<LiveEvent>,
+    /// The property that the client promises for this operation, if it differs from one to the next.
+    pub promise: Option<String>,
     pub(super) attempts: Vec<Attempt>,
     pub(super) served_by: ServedBy,
     pub(super) clock: RunClock,

@@ -17,7 +17,7 @@ use super::{Disruption, Role, TrialPlan, lock};
 use crate::node::{Performed, Response};
 use crate::outcome::{FaultCoverage, FaultWindow, RunCoverage, ServerCoverage};
 use crate::units::show_duration;
-use causet_checkers::history::Value;
+use causet_checkers::history::{FaultTally, OPEN, Success, Successes, Value};
 use causet_checkers::order::Sort;
 use std::collections::BTreeMap;
 use std::time::Duration;
@@ -25,7 +25,7 @@ use std::time::Duration;
 /// The fewest successful operations of a run that passes, without its final reads.
 const MIN_OPERATIONS: u64 = 20;
 /// The fewest of them that overlap with another one, and the fewest for each kind of fault.
-pub(super) const MIN_CASES: u64 = 5;
+pub(super) const MIN_CASES: u64 = FaultTally::MIN;
 /// A system that has answered this many operations without a success is not merely slow.
 const HOPELESS_OPERATIONS: usize = 50;
 /// A time without a success counts as a stall from this length on, unless the rate is so low that it is normal.
@@ -61,6 +61,7 @@ pub(super) struct Evidence<'a> {
     planned_ns: (u64, u64),
     /// The successful operations with their return times, in the order of their calls.
     successes: Vec<(&'a Recorded, u64)>,
+    times: Successes,
 }
 
 impl Stage<'_> {
@@ -105,6 +106,8 @@ impl<'a> Evidence<'a> {
         let successful = operations.iter().filter(|of| of.error.is_none());
         let mut successes: Vec<_> = successful.filter_map(|of| Some((of, of.performed.return_ns?))).collect();
         successes.order_by_number(|(of, _)| of.performed.call_ns);
+        let times = successes.iter().map(|(of, ret)| Success { call: of.performed.call_ns as i64, ret: *ret as i64 });
+        let times = Successes::new(times.collect());
         let planned_ns = (begin_ns, begin_ns + trial.duration.as_nanos() as u64);
         Self {
             trial,
@@ -116,6 +119,7 @@ impl<'a> Evidence<'a> {
             failovers: BTreeMap::new(),
             planned_ns,
             successes,
+            times,
         }
     }
 
@@ -145,9 +149,8 @@ impl<'a> Evidence<'a> {
 
     /// The number of successes that began and ended within this time.
     fn within(&self, from_ns: u64, to_ns: u64) -> u64 {
-        let first = self.successes.partition_point(|(of, _)| of.performed.call_ns < from_ns);
-        let called = self.successes[first..].iter().take_while(|(of, _)| of.performed.call_ns < to_ns);
-        called.filter(|(_, return_ns)| *return_ns <= to_ns).count() as u64
+        let time = |ns: u64| i64::try_from(ns).unwrap_or(OPEN);
+        self.times.within(time(from_ns), time(to_ns))
     }
 
     fn windows_of(&self, kind: &str) -> impl Iterator<Item = (&FaultWindow, u64, u64)> {
@@ -417,8 +420,8 @@ impl<'a> Evidence<'a> {
     }
 
     fn unrecovered(&self, kind: &str) -> Option<String> {
-        let after = self.within(self.outage_end_ns(kind)?, u64::MAX);
-        (self.during(kind) < MIN_CASES && after < MIN_CASES).then(|| {
+        let tally = FaultTally { during: self.during(kind), after: self.within(self.outage_end_ns(kind)?, u64::MAX) };
+        (!tally.is_tested()).then(|| {
             format!(
                 "too few operations succeeded during or after the fault {kind}: a pass needs {MIN_CASES}; raise {}",
                 self.flags()[0]

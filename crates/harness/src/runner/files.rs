@@ -46,6 +46,9 @@ pub struct RunManifest {
     pub model_options: Vec<(String, String)>,
     /// The properties that the run was checked for, if they apply to all operations.
     pub properties: Vec<String>,
+    /// Whether an operation for which its client has stated a promise was checked for that instead.
+    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+    pub follows_promises: bool,
     /// The seed of the operations and the faults.
     pub seed: u64,
     /// The start of the run on the clock of its spans, in nanoseconds since 1970.

@@ -1,13 +1,16 @@
-//! The faults of a run, as recorded in the `truth.json` of a simulated one or the `faults.json` of a real one.
+//! The faults of a run, as recorded in the `truth.json` of a simulated one, the `faults.json` of a real one, or the history of a test.
 
 use crate::Context;
 use crate::inputs::runs::is_named;
 pub(crate) use crate::inputs::runs::is_of_run;
-use causet_checkers::history::History;
+use causet_checkers::Doubt;
+use causet_checkers::history::{FaultTally, History, MarkedFault};
+use causet_checkers::key_verdicts::{Keys, Withheld};
 use causet_formats::input::again;
 use causet_harness::runner::{HISTORY_FILE, RUN_FILE, RunManifest, TRACES_FILE, TRUTH_FILE};
 use causet_lab::truth::{self, Truth};
-use causet_report::outcome::{CheckResult, FaultWindow, Report};
+use causet_report::outcome::{Answer, CheckResult, FaultWindow, RemarkKind, Report, Uncertainty};
+use causet_report::units::{counted, show_count};
 use causet_traces::store::SpanStore;
 use std::collections::BTreeMap;
 use std::path::Path;
@@ -48,6 +51,41 @@ pub(crate) fn injected(
         ..window
     };
     Ok(Some(windows.into_iter().map(shifted).collect()))
+}
+
+/// The faults that the test of a history has marked.
+pub(crate) fn marked(history: &History) -> Vec<FaultWindow> {
+    let window = |MarkedFault { name, start, end }: &MarkedFault| FaultWindow {
+        kind: name.clone(),
+        nodes: Vec::new(),
+        start_ns: *start,
+        end_ns: *end,
+    };
+    history.marked_faults().iter().map(window).collect()
+}
+
+/// Adds the marked faults of a history to its report, and withholds the passes if one was not tested.
+pub(super) fn weigh_marked(history: &History, input: &str, report: &mut Report) {
+    let windows = marked(history);
+    for (number, (window, FaultTally { during, after })) in (1..).zip(windows.iter().zip(history.fault_tallies())) {
+        let (during, after) = (counted(during, "operation"), show_count(after));
+        let text = format!("fault {number}, {}: {during} succeeded during it, and {after} after it", window.kind);
+        report.remark(input, RemarkKind::Note, [text]);
+    }
+
+    let untested = history.untested_fault();
+    for result in report.results.iter_mut().filter(|_| !windows.is_empty()) {
+        for example in &mut result.counterexamples {
+            example.note_faults(&windows, |op| Some((op.call_ns.unwrap_or(op.call), op.return_ns.or(op.ret))));
+        }
+
+        let Some(text) = &untested else { continue };
+        if result.answer == Answer::Holds {
+            result.withhold(Keys::All, Withheld::Passes, Uncertainty::asking(Doubt::UntestedFault, text));
+        } else if result.answer == Answer::Violated {
+            result.doubt.get_or_insert(Doubt::UntestedFault);
+        }
+    }
 }
 
 /// Adds the active faults to the counterexamples of runs.

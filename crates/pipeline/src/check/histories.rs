@@ -69,8 +69,10 @@ pub fn check(data: &Data, options: &CheckOptions, context: &Context) -> Report {
             report.remark(traces.input, RemarkKind::Assumption, [text.to_owned()]);
         } else {
             let traces = Source {
-                start_is_known: recorded.is_some() && options.since.is_none(),
-                follows_promises: recorded.as_ref().unwrap_or(options).follows_workload,
+                start_is_known: (recorded.is_some() || options.starts_empty) && options.since.is_none(),
+                follows_promises: recorded
+                    .as_ref()
+                    .map_or(options.follows_workload, |it| it.follows_workload || it.follows_promises),
                 period: options.period_in(&data.spans),
                 run,
                 ..traces
@@ -209,7 +211,7 @@ impl CheckOptions {
         report.remark(&input.path, RemarkKind::Assumption, as_in_jepsen.map(|text| format!("as in Jepsen, {text}")));
         let source = Source {
             property: None,
-            follows_promises: request.follows_workload,
+            follows_promises: request.follows_workload || request.follows_promises,
             is_part: false,
             input: &input.path,
             known_as: &options.known_as.clone().unwrap_or_else(|| known_as(&options.folder, &input.path)),
@@ -236,13 +238,16 @@ impl CheckOptions {
             seeks_all_anomalies: self.seeks_all_anomalies,
             model_options: &workload.options,
             start_is_known: workload.start_is_known
+                || self.starts_empty
                 || recorded.is_some()
                 || faults::is_simulated(Path::new(&input.path)),
             guessing: Guessing::All,
             // In Jepsen, the lines are the order of the events.
             has_open_order: !is_of_jepsen && !self.is_segment && !context.reading().mapping.states_order(),
         };
-        report.append(options.judge(history, &source, context));
+        let mut own = options.judge(history, &source, context);
+        faults::weigh_marked(history, &input.path, &mut own);
+        report.append(own);
         self.add_simulated_violation(&input.path, Some(history), report);
     }
 

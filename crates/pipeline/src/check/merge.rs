@@ -57,6 +57,8 @@ fn by_time(parts: &[Part<'_>]) -> (History, Option<String>) {
         .find_map(|part| part.history.initial())
         .into_iter()
         .for_each(|value| builder.set_initial(value.clone()));
+    builder.set_whole_values(parts.iter().all(|part| part.history.has_whole_values()));
+    parts.iter().flat_map(|part| part.history.marked_faults()).for_each(|fault| builder.mark_fault(fault.clone()));
     let unstated = builder.unstated_mut();
     unstated.absent_value = parts.iter().any(|part| part.history.unstated().absent_value);
     unstated.pairs = parts.iter().any(|part| part.history.unstated().pairs);

@@ -96,6 +96,7 @@ impl CheckOptions {
             report.remark(input, RemarkKind::Assumption, [text]);
             request.properties = run.properties;
             request.follows_workload = false;
+            request.follows_promises = run.follows_promises;
         }
         Some(request)
     }

@@ -22,6 +22,8 @@ pub struct CheckOptions {
     pub model: Option<String>,
     /// Options of the model by name, such as `initial`.
     pub model_options: Vec<(String, Value)>,
+    /// Whether the store was empty when the recording began.
+    pub starts_empty: bool,
     /// Ids of the properties.
     pub properties: Vec<String>,
     /// How long to look for a minimal counterexample.
@@ -51,6 +53,8 @@ pub struct CheckOptions {
     /// Whether what a workload promises replaces `properties`: for the folder of a Jepsen or Maelstrom run, for
     /// operations that only one workload has, and for operations that declare their promise.
     pub follows_workload: bool,
+    /// Whether only the promises of operations replace `properties`.
+    pub follows_promises: bool,
     /// Whether violations are explained also if there are neither traces nor a journal of messages.
     pub always_explains: bool,
     /// Further files, folders and globs whose traces may explain a violation. They are read only if there is one.
@@ -173,6 +177,7 @@ impl Default for CheckOptions {
             shrink: Shrink::Auto,
             fail_fast: false,
             lenient: false,
+            starts_empty: false,
             known_as: None,
             steps: None,
             bytes: None,
@@ -183,6 +188,7 @@ impl Default for CheckOptions {
             name: String::new(),
             folder: absolute(Path::new("")),
             follows_workload: false,
+            follows_promises: false,
             always_explains: false,
             traces: Vec::new(),
             since: None,

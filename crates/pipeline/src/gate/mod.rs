@@ -6,6 +6,7 @@
 pub(super) mod baseline;
 pub(super) mod command;
 mod earlier_names;
+pub mod for_check;
 mod observations;
 mod paths;
 mod period;

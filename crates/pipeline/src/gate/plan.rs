@@ -312,7 +312,7 @@ fn program_error(loaded: &Loaded, check: &Check) -> Option<InputError> {
     }
 }
 
-fn options(check: &Check, at: usize, loaded: &Loaded, rules: &Arc<Vec<Rule>>) -> CheckOptions {
+pub(super) fn options(check: &Check, at: usize, loaded: &Loaded, rules: &Arc<Vec<Rule>>) -> CheckOptions {
     let option = |(name, value): (&String, &Spanned<toml::Value>)| (name.clone(), value_of(value.as_ref()));
     let properties: Vec<String> = check.property.iter().map(|property| property.as_ref().clone()).collect();
     let defaults = CheckOptions::default();
@@ -331,6 +331,7 @@ fn options(check: &Check, at: usize, loaded: &Loaded, rules: &Arc<Vec<Rule>>) ->
         },
         fail_fast: false,
         lenient: check.lenient,
+        starts_empty: check.starts_empty,
         are_separate: check.merge == Some(false),
         order: OperationOrder::Times(check.clock_uncertainty.as_ref().map_or(Clocks::Exact, clocks_within)),
         timeout: check.timeout.as_ref().map(|timeout| timeout.value),

@@ -22,8 +22,7 @@ use causet_gate::{self as gate, RecordedTimes, Results, TimeEvidence, baseline};
 use causet_races::RecordedRequests;
 use causet_report::outcome::detail_with_timeline;
 use causet_report::outcome::{
-    Answer, Certainty, Coverage, Doubt, Expectation, ExpectationKind, Finding, InputAccount, InputError, Judge, Report,
-    Severity, fingerprint,
+    Answer, Certainty, Expectation, ExpectationKind, Finding, InputAccount, InputError, Report, Severity, fingerprint,
 };
 use causet_traces::calls::Family;
 use causet_traces::calls::undecided::is_outcome_key;
@@ -179,7 +178,7 @@ impl Run<'_> {
             self.qualify_findings(settled);
         }
         self.excuse(true);
-        self.doubt_entries_without_values();
+        self.plan.doubt_broad_entries(&mut self.report);
         if let Some(structure) = &structure {
             self.compare_structure(structure, omitted_spans);
             unseen.name_in(&mut self.report);
@@ -343,19 +342,6 @@ impl Run<'_> {
             gate.warnings.extend(baseline::stale_warnings(&path, &stale, &prune));
         } else {
             gate.warnings.truncate(warnings);
-        }
-    }
-
-    /// An entry of an earlier release would accept any value.
-    fn doubt_entries_without_values(&mut self) {
-        let Some(baseline) = self.plan.baseline.as_ref().filter(|_| !self.plan.writes_baseline) else { return };
-        let mut coverage = Coverage::given(Judge::Inputs, 0);
-        for entry in baseline.without_values(&self.report) {
-            coverage.ask(Doubt::UnmeasuredEntry, 0, &format!("the baseline has no value for `{}`", entry.rule));
-        }
-        if !coverage.is_sufficient() {
-            let path = self.plan.baseline_path().display().to_string();
-            self.report.gate.get_or_insert_default().cover(&path, coverage);
         }
     }
 

@@ -85,6 +85,7 @@ impl ClusterTest {
                 let options = request.model_options.iter();
                 manifest.model_options = options.map(|(name, value)| (name.clone(), json_text(value))).collect();
                 manifest.properties.clone_from(properties);
+                manifest.follows_promises = request.follows_promises;
             }
             Guarantee::System(system, options) => {
                 manifest.options.clone_from(options);

@@ -116,9 +116,17 @@ impl Context {
         // An archive is not decompressed again for each history that holds.
         let is_cheap = surroundings.file.is_some_and(|(path, _)| path.is_file());
         let is_violated = results.iter().any(|result| result.answer == Answer::Violated);
-        if self.exhibit_history(checked.history, checked.carrier, results, prepared, witness)
-            && (is_cheap || is_violated)
-        {
+        if !self.exhibit_history(checked.history, checked.carrier, results, prepared, witness) {
+            return;
+        }
+
+        let marked = crate::check::faults::marked(checked.history);
+        if !marked.is_empty() {
+            self.exhibit_faults(&results[0].input, &marked, |_, shown| {
+                let operation = checked.history.operation(shown.index);
+                Some((operation.call, (operation.ret != OPEN).then_some(operation.ret)))
+            });
+        } else if is_cheap || is_violated {
             // An explanation warns of what is unreadable.
             let notes = surroundings.sidenotes(self, WantedNotes::Faults, &mut Vec::new());
             self.exhibit_faults(&results[0].input, &notes.faults, |_, operation| operation.times());

@@ -12,7 +12,7 @@
 //! that the client has sent itself, or that a rejection contains too.
 
 use super::credentials::{Sent, signed_content};
-use super::{Harm, Oddity, Response, Role, Run, SerialRuns, Verdict, WrongResponse};
+use super::{Response, Role, Run, SerialRuns};
 use crate::rows::{Catalog, ColumnId, Row, RowChange, ValueKind};
 use causet_traces::ids::{has_code, is_numeric_code, is_token, is_uuid};
 use std::collections::BTreeSet;
@@ -35,6 +35,10 @@ impl Gain {
 }
 
 impl Response {
+    pub(crate) fn is_of_deletion(&self) -> bool {
+        self.request.is_deletion
+    }
+
     /// The keys of the claims that its client did not have before.
     fn new_claims(&self) -> impl Iterator<Item = &String> {
         let granted = self.envelope.claims.0.iter();
@@ -113,16 +117,6 @@ impl SerialRuns {
         let taken = Taken::by(run, catalog);
         let [first, second] = Role::BOTH.map(|role| run.responses.get(&role));
         gain_of(first?, second?, &refusals, &taken).and(gain_of(second?, first?, &refusals, &taken))
-    }
-
-    /// The same success twice is only harmless without a gain.
-    pub(super) fn weigh_gain(&self, verdict: Verdict, run: &Run, catalog: &Catalog) -> Verdict {
-        match verdict {
-            Verdict::Odd(Oddity::SameSuccessTwice) if self.gain(run, catalog).is_some() => {
-                Verdict::Harmful(Harm::WrongResponse(WrongResponse::DoubleSuccess))
-            }
-            other => other,
-        }
     }
 }
 

@@ -18,7 +18,6 @@ pub(super) const MIN_WITNESSES: usize = 2;
 /// What no serial order does, but what harms no one.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord)]
 pub(crate) enum Oddity {
-    SameSuccessTwice,
     RefusedOnlyAtOnce {
         role: Role,
         status: u16,
@@ -151,9 +150,14 @@ impl SerialRuns {
             verdict = oddity.map(Verdict::Odd).or(verdict).or(Some(Verdict::Right));
         }
 
-        verdict.or_else(|| self.double_success(run)).unwrap_or_else(|| {
-            self.wrong_value(run).map_or(Verdict::Right, |wrong| Verdict::Harmful(Harm::WrongResponse(wrong)))
-        })
+        if let Some(verdict) = verdict {
+            return verdict;
+        }
+
+        // Neither request is refused. What a success has given its client need not show in the response.
+        let is_double_success = run.responses.len() == 2 && self.serial_refusals().is_some();
+        let wrong = if is_double_success { Some(WrongResponse::DoubleSuccess) } else { self.wrong_value(run) };
+        wrong.map_or(Verdict::Right, |wrong| Verdict::Harmful(Harm::WrongResponse(wrong)))
     }
 
     /// Whether both requests of a run succeed, although each serial order refuses one.
@@ -171,22 +175,6 @@ impl SerialRuns {
             refusals.push(serial.responses.iter().find(|(role, own)| own.is_rejection() || refused.contains(role))?.1);
         }
         Some(refusals)
-    }
-
-    /// Takes a run without a refusal.
-    fn double_success(&self, run: &Run) -> Option<Verdict> {
-        let refusals = self.serial_refusals()?;
-
-        // A cookie that a refusal sets too, such as a rotating session, is not what the request has gained.
-        let (first, second) = (run.responses.get(&Role::First)?, run.responses.get(&Role::Second)?);
-        let has_same_cookies = first.envelope.cookies.iter().all(|(name, value)| {
-            second.envelope.cookies.get(name) == Some(value)
-                || refusals.iter().any(|refusal| refusal.envelope.cookies.contains_key(name))
-        });
-        Some(match self.is_twice && first.has_text_of(second) && has_same_cookies {
-            true => Verdict::Odd(Oddity::SameSuccessTwice),
-            false => Verdict::Harmful(Harm::WrongResponse(WrongResponse::DoubleSuccess)),
-        })
     }
 
     /// The two responses to one request must be those of a serial run together. Those of different requests may each follow another

@@ -112,7 +112,7 @@ impl<'a> Specification<'a> {
             }
             match self.wrong_times(run, *order) {
                 times if times.is_empty() => {
-                    return self.serial.weigh_gain(self.serial.judge_responses(run, &without_effect), run, catalog);
+                    return self.serial.judge_responses(run, &without_effect);
                 }
                 times => mismatches.push(times),
             }

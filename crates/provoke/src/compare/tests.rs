@@ -118,10 +118,10 @@ fn a_row_that_stays_pending_is_no_note() {
 }
 
 #[test]
-fn a_double_success_is_wrong_if_the_clients_get_different_things() {
+fn a_double_success_is_wrong_even_if_the_clients_get_the_same() {
     let serial = serial(ONCE, ONCE, ["200 token a§", "400"]);
     assert_eq!(harm(&serial, ONCE, ["200 token a§", "200 token b§"]), Some(Gravity::WrongResponse));
-    assert_eq!(judge(&serial, ONCE, ["200 token a§"; 2]), Verdict::Odd(Oddity::SameSuccessTwice));
+    assert_eq!(harm(&serial, ONCE, ["200 token a§"; 2]), Some(Gravity::WrongResponse));
     assert_eq!(judge(&serial, ONCE, ["400", "200 token a§"]), Verdict::Right);
 }
 

@@ -235,8 +235,17 @@ fn counterexample(history: &History, example: &verdict::Counterexample, about: &
         is_context: example.because.iter().any(|step| step.kind == "context" && step.from == index),
         ..ViolatingOperation::of(history, index as usize)
     };
+
+    // Chance decides whether a `get` or a listing shows the wrong result of a joined key first, so the function does not count.
+    let of_partition = about.fingerprint(partition.as_deref(), function);
+    let (fingerprint, group_fingerprint, wrong_keys) = match &example.wrong_keys[..] {
+        keys if keys.is_empty() || keys == std::slice::from_ref(&example.partition) => (of_partition, None, &[][..]),
+        keys => (about.fingerprint(Some(&Value::list(keys.iter().cloned())), ""), Some(of_partition), keys),
+    };
     Violation {
-        fingerprint: about.fingerprint(partition.as_deref(), function),
+        fingerprint,
+        group_fingerprint,
+        wrong_keys: wrong_keys.iter().cloned().map(Into::into).collect(),
         faults: Vec::new(),
         partition,
         operations: example.operations.iter().map(operation).collect(),

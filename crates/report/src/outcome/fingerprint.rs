@@ -1,7 +1,8 @@
 //! Fingerprints: names of problems that are the same in each run, for baselines and for comparing reports.
 //!
 //! The fingerprint of a violation is made of the question (property, model, its options), the input, the key, and the
-//! function of the operation that no order explains.
+//! function of the operation that no order explains. Where listings or transactions join keys, the keys whose results are
+//! wrong replace the last two.
 //!
 //! - The input is its path from the configuration's folder (for `causet check`, from the working folder): the same violation
 //!   in two files is two problems, and they stay the same when the checkout is moved or renamed. A path that contains the time

@@ -129,8 +129,8 @@ impl<'a> Problem<'a> {
     /// Where it is, in words that are the same in each run. Baselines store them.
     pub fn place(&self) -> String {
         match self.source {
-            Source::Violation(result, Violation { partition: Some(key), .. }) => {
-                format!("{} in {}, key {key}", result.model, result.known_as)
+            Source::Violation(result, example) if let Some(keys) = example.keys_in_words() => {
+                format!("{} in {}, {keys}", result.model, result.known_as)
             }
             Source::Check(result)
             | Source::Violation(result, _)

@@ -16,6 +16,9 @@ use serde::{Deserialize, Serialize};
 pub struct Violation {
     /// The key; null if the history has only one object.
     pub partition: Option<OperationValue>,
+    /// If listings or transactions join several keys: those whose results are wrong.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub wrong_keys: Vec<OperationValue>,
     /// Whether the violation disappears if any of the operations is removed, apart from those that wrote the values in
     /// question.
     pub minimal: bool,
@@ -33,13 +36,28 @@ pub struct Violation {
     #[schemars(with = "Vec<Reason>")]
     pub conclusion: Option<Conclusion>,
     /// Identifies the violation across runs. It depends on the property, the model, the input, the key and the function
-    /// of the failed operation.
+    /// of the failed operation; if there are wrong keys, on those instead of the last two.
     pub fingerprint: String,
+    /// If there are wrong keys: the fingerprint of all joined keys, which baselines up to 0.1.9 have.
+    #[serde(skip)]
+    pub group_fingerprint: Option<String>,
     /// Faults that were active during the counterexample, if they are known.
     pub faults: Vec<FaultDuring>,
 }
 
 impl Violation {
+    /// The keys whose results are wrong, as in `key "a"` or `keys "a" and "b"`; `None` if the history has only one object.
+    #[doc(hidden)]
+    pub fn keys_in_words(&self) -> Option<String> {
+        match &self.wrong_keys[..] {
+            [] => Some(format!("key {}", self.partition.as_ref()?)),
+            [key] => Some(format!("key {key}")),
+            [others @ .., last] => {
+                Some(format!("keys {} and {last}", Vec::from_iter(others.iter().map(ToString::to_string)).join(", ")))
+            }
+        }
+    }
+
     /// Whether a small difference between the clocks of hosts explains it.
     #[doc(hidden)]
     pub fn suspects_skew(&self) -> bool {

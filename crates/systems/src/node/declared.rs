@@ -29,6 +29,12 @@ impl Declared {
         Self { level: level.map(str::to_owned), promise, is_final: false }
     }
 
+    /// The same with the promise that a client has stated, if it has.
+    #[must_use]
+    pub fn promising(self, promise: Option<String>) -> Self {
+        Self { promise: promise.or(self.promise), ..self }
+    }
+
     /// Marks a read at the end of a run, if its promise depends on that.
     #[must_use]
     pub fn final_if(self, is_final: bool) -> Self {

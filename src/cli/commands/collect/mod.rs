@@ -454,7 +454,13 @@ fn checks(args: &Arguments, loaded: Option<&Loaded>, plan: Option<&Plan>) -> Res
         let properties = if check.property.is_empty() { Vec::new() } else { options.properties.clone() };
         CheckOptions { properties, ..options.clone() }
     });
-    Ok(checks.collect())
+    let checks = Vec::from_iter(checks);
+    if checks.iter().any(|check| check.starts_empty) {
+        crate::cli::notes::note(
+            "the live check begins in the middle of a history, so `starts-empty` applies only to `gate` and `check`",
+        );
+    }
+    Ok(checks)
 }
 
 fn token(path: &Path) -> Result<String, String> {

@@ -52,7 +52,9 @@ pub(super) fn take(folder: &Path, has_command_failed: bool) -> io::Result<Comman
             continue;
         }
 
-        let passed = results.into_iter().filter(|result| result.answer == Answer::Holds);
+        // The assertion has asked the baseline and the suppressions about a violation among these.
+        let passed = results.into_iter().filter(|result| matches!(result.answer, Answer::Holds | Answer::Violated));
+        let passed = passed.map(|result| CheckResult { counts: result.answer == Answer::Holds, ..result });
         histories.passed.extend(passed.map(|result| of_test(result, &test)));
         histories.failed.extend(failures(failed).map(|result| of_test(result, &test)));
         for mut remark in remarks {

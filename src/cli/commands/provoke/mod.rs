@@ -366,7 +366,9 @@ fn next(report: &Report, args: &Arguments) -> Option<String> {
 
     let mut options = vec![option];
     options.extend(pair.test.iter().chain(&pair.other_test).map(|test| format!("--test {}", quoted(test))));
-    options.extend(pair.is_minor().then(|| "--fail-on medium".to_owned()));
+    if pair.is_minor() {
+        options.push(format!("--fail-on {}", pair.severity.unwrap_or(Severity::Medium)));
+    }
     if may_have_secret(&args.command) {
         return Some(options.join(" "));
     }

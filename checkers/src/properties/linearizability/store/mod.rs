@@ -194,6 +194,7 @@ impl Partition<'_> {
             |meter: &mut Meter<'_>| part.search(indices, classes, &mut table, meter, Engine::Auto, &mut |_| false);
         let (problem, Ok((Answer::Violated(failure), _))) = meter.part(steps, search) else { return None };
         let mut found = part.explain((&problem, false), &mut table, failure, ENGINE, budget);
+        found.wrong_keys.clone_from(&suspicion.keys);
         found.because.extend(found.failed_at.and_then(|failed| on_keys(&suspicion.keys, failed)));
         Some(found)
     }
@@ -207,8 +208,8 @@ impl Partition<'_> {
         because.extend(on_keys(keys, *failed));
         operations.sort_unstable();
         let (partition, failed_at) = (self.key.clone(), Some(*failed));
-        Counterexample { partition, operations, failed_at, because, engine: ENGINE, ..Counterexample::default() }
-            .limited(self.shrink != Shrink::Off)
+        let example = Counterexample { partition, operations, failed_at, because, ..Counterexample::default() };
+        Counterexample { wrong_keys: keys.clone(), engine: ENGINE, ..example }.limited(self.shrink != Shrink::Off)
     }
 }
 

@@ -156,6 +156,7 @@ pub(super) struct Preamble {
     is_absent_value_unstated: bool,
     is_time_unit_unstated: bool,
     are_pairs_unstated: bool,
+    has_whole_values: bool,
 }
 
 impl Preamble {
@@ -165,6 +166,7 @@ impl Preamble {
             is_absent_value_unstated: history.unstated().absent_value,
             is_time_unit_unstated: history.unstated().time_unit,
             are_pairs_unstated: history.unstated().pairs,
+            has_whole_values: history.has_whole_values(),
         }
     }
 }
@@ -176,6 +178,7 @@ pub(super) fn history(rows: &[Row], preamble: &Preamble) -> Result<History, Stri
     builder.unstated_mut().absent_value = preamble.is_absent_value_unstated;
     builder.unstated_mut().time_unit = preamble.is_time_unit_unstated;
     builder.unstated_mut().pairs = preamble.are_pairs_unstated;
+    builder.set_whole_values(preamble.has_whole_values);
     let added = if rows.iter().all(|row| row.times == Times::Same) {
         rows.iter().zip(0..).try_for_each(|(row, number)| {
             let (key, input, completion) = (row.key.value(), row.input.value(), row.completion());

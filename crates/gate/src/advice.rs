@@ -1,0 +1,52 @@
+//! The suppressions that accept a bug whose keys, or whose anomaly, differ from run to run. A baseline can't do that.
+
+use crate::baseline::anomaly_of;
+use causet_checkers::explain::AnomalyName;
+use causet_report::outcome::{Issue, Report};
+use std::collections::{BTreeMap, BTreeSet};
+use std::fmt::Write;
+
+/// A read that finds nothing is stale if a later read happens to find the value, and else the write counts as lost.
+const BY_CHANCE: [AnomalyName<'static>; 2] = [AnomalyName::StaleRead, AnomalyName::LostWrite];
+
+#[derive(PartialEq, Eq, PartialOrd, Ord)]
+struct Scope<'a> {
+    property: &'a str,
+    input: &'a str,
+}
+
+/// What to tell a user who adds these entries of a report to the baseline; `None` if none has a named anomaly.
+pub fn for_new_entries(entries: &[Issue], report: &Report) -> Option<String> {
+    let mut anomalies: BTreeMap<Scope<'_>, BTreeSet<&str>> = BTreeMap::new();
+    for entry in entries {
+        // Unrelated faults would share a suppression of what has no name.
+        let Some(anomaly) = anomaly_of(entry).filter(|id| *id != AnomalyName::NoValidOrder.id()) else { continue };
+        let is_own = |fingerprint: &str| entry.fingerprint.starts_with(fingerprint) && !fingerprint.is_empty();
+        if let Some(result) = report.results.iter().find(|result| result.fingerprints().any(is_own)) {
+            anomalies.entry(Scope { property: &result.property, input: &result.known_as }).or_default().insert(anomaly);
+        }
+    }
+    if anomalies.is_empty() {
+        return None;
+    }
+
+    let by_chance = BY_CHANCE.map(AnomalyName::id);
+    let mut text = "An entry accepts one anomaly on one key.".to_owned();
+    if anomalies.values().flatten().any(|id| by_chance.contains(id)) {
+        text += &format!(" Chance decides whether a bug shows as {}.", by_chance.join(" or as "));
+    }
+    text += "\nIf reruns of the test differ, accept the bug in causet.toml instead:\n";
+
+    for (Scope { property, input }, mut ids) in anomalies {
+        if by_chance.iter().any(|id| ids.contains(id)) {
+            ids.extend(by_chance);
+        }
+        let (input, ids) = (toml::Value::from(globset::escape(input)), toml::Value::from(Vec::from_iter(ids)));
+        write!(
+            text,
+            "\n[[suppress]]\nrule = \"{property}\"\ninput = {input}\nanomaly = {ids}\nreason = \"known bug\"\n"
+        )
+        .expect("a String takes everything");
+    }
+    Some(text)
+}
