@@ -1,7 +1,6 @@
-"""Tests a primary with a lagging replica, and writes what its clients saw to histories/kv.jsonl."""
+"""Tests a primary and its replica through a failover."""
 
-import json
-from pathlib import Path
+import causet
 
 
 class Store:
@@ -10,23 +9,31 @@ class Store:
         self.replica: dict[str, int] = {}
 
     def put(self, key: str, value: int) -> None:
-        self.replica = dict(self.primary)  # The replica is one write behind.
-        self.primary[key] = value
+        self.replica[key] = self.primary[key] = value
 
     def get(self, key: str) -> int | None:
         return self.primary.get(key)
 
+    def promote_replica(self) -> None:
+        self.primary = dict(self.replica)
 
-Path("histories").mkdir(exist_ok=True)
-with open("histories/kv.jsonl", "w") as history:
 
-    def log(process: str, event: str, f: str, value: int | None) -> None:
-        print(json.dumps({"process": process, "type": event, "f": f, "key": "x", "value": value}), file=history)
+def work(client: causet.Client, store: Store, values: range) -> None:
+    for value in values:
+        with client.call("get", "x") as call:
+            call.ok(store.get("x"))
+        with client.call("put", "x", value) as call:
+            store.put("x", value)
+            call.ok()
 
-    store = Store()
-    for value in range(1, 11):
-        log("writer", "invoke", "put", value)
-        store.put("x", value)
-        log("writer", "ok", "put", value)
-        log("reader", "invoke", "get", None)
-        log("reader", "ok", "get", store.get("x"))
+
+recorder, store = causet.Recorder(), Store()
+ann = recorder.client("ann")
+
+work(ann, store, range(10))
+with recorder.fault("kill the primary"):
+    store.promote_replica()
+    work(ann, store, range(10, 20))
+work(ann, store, range(20, 30))
+
+recorder.assert_holds(path="histories/kv.jsonl")

@@ -133,7 +133,9 @@ def test_an_assertion_that_names_the_configuration_uses_its_suppressions(
 ) -> None:
     (tmp_path / "test_store.py").write_text(TWO_KEYS.format(options='config="causet.toml"'))
     suppression = f'[[suppress]]\nrule = "linearizable"\nanomaly = "{anomaly}"\nreason = "known"\n'
-    (tmp_path / "causet.toml").write_text(suppression)
+    subprocess.run([causet.executable(), "init"], cwd=tmp_path, check=True)
+    with open(tmp_path / "causet.toml", "a", encoding="utf-8") as config:
+        config.write(suppression)
 
     assert exit_code_of(PYTEST, tmp_path, "xy") == exit_code
     assert exit_code_of([causet.executable(), "gate", "--run", "--", *PYTEST], tmp_path, "xy") == exit_code
