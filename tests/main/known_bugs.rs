@@ -149,3 +149,24 @@ fn check_takes_the_start_and_the_options_from_the_check_of_its_input() {
     desk.run("check h.jsonl").exits(0);
     desk.run("check h.jsonl --model-option initial=null").exits(1);
 }
+
+#[test]
+fn an_accepted_lost_update_keeps_its_effect_and_hides_no_stale_read() {
+    let versioned = |input: Value, etag: &str| json!({"f": "put", "key": "a", "input": input, "output": etag});
+    let read = |value: &str, etag: &str| get("a", json!({"value": value, "etag": etag}));
+    let ignored = [
+        versioned(json!("1"), "e1"),
+        versioned(json!("2"), "e2"),
+        versioned(json!({"value": "3", "if-version": "e1"}), "e3"),
+        read("3", "e3"),
+    ];
+    let accepting =
+        |ids: &str| format!("{CHECK}[[suppress]]\nrule = 'linearizable'\nanomaly = {ids}\nreason = 'known'");
+
+    let desk = Desk::with(&[("h.jsonl", history(&ignored))]);
+    desk.gate(&accepting("'lost-update'")).exits(0);
+    desk.gate(&accepting("['stale-read', 'lost-write']")).exits(1);
+
+    desk.write("h.jsonl", history(&[&ignored[..], &[read("2", "e2")]].concat()));
+    desk.gate(&accepting("'lost-update'")).exits(1).says("stale read");
+}

@@ -39,6 +39,9 @@ impl Conclusion {
     /// The kind of a step that marks an anomaly which a release called `no-valid-order`, as its baselines and suppressions still do.
     pub const FORMERLY_UNNAMED: &str = "formerly-unnamed";
 
+    /// The kind of a step which says that an ignored condition explains a stale read too.
+    pub const OR_LOST_UPDATE: &str = "or-lost-update";
+
     pub(crate) fn new(anomaly: AnomalyName<'_>, operation: u32, other: Option<u32>, sentence: Sentence) -> Self {
         Self { anomaly: anomaly.id().to_owned(), operation, other, clauses: sentence.0, legal: None }
     }

@@ -1,9 +1,6 @@
 //! The anomalies that were found, as data: reads that no order explains, and cycles of dependencies.
 
 use super::levels::{Anomaly, LevelScope};
-use super::transactions::Transactions;
-use crate::history::Value;
-use std::collections::BTreeSet;
 
 /// A read or write that is wrong in every order of the transactions.
 #[derive(Clone, Copy, Debug)]
@@ -95,39 +92,4 @@ pub(super) struct Cycle {
     pub(super) links: Vec<Link>,
     /// Whether no cycle of this kind has fewer transactions.
     pub(super) minimal: bool,
-}
-
-impl Transactions<'_> {
-    pub(super) fn key_of_oddity(&self, oddity: &Oddity) -> u32 {
-        match *oddity {
-            Oddity::Internal { key, .. }
-            | Oddity::Unwritten { key, .. }
-            | Oddity::Duplicate { key, .. }
-            | Oddity::Incompatible { key, .. } => key,
-            Oddity::Future { version }
-            | Oddity::Unrepeatable { first: version, .. }
-            | Oddity::Aborted { version }
-            | Oddity::Intermediate { version }
-            | Oddity::Torn { version, .. }
-            | Oddity::DirtyUpdate { version, .. }
-            | Oddity::LostUpdate { version, .. } => self.version(version).key,
-        }
-    }
-
-    /// The order of time or of a session has no key.
-    pub(super) fn key_of_link(&self, link: &Link) -> Option<u32> {
-        match link.relation {
-            Relation::Ww { first: version, .. }
-            | Relation::Wr { version }
-            | Relation::Rw { read: version, .. }
-            | Relation::Seen { first: version, .. } => Some(self.version(version).key),
-            Relation::Session | Relation::Time => None,
-        }
-    }
-
-    /// The names of some keys, each once and in ascending order.
-    pub(super) fn key_names(&self, keys: impl IntoIterator<Item = u32>) -> Vec<Value> {
-        let names = BTreeSet::from_iter(keys.into_iter().map(|key| self.keys[key as usize].name));
-        names.into_iter().cloned().collect()
-    }
 }

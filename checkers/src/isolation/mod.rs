@@ -40,6 +40,7 @@ mod version_ids;
 mod versions;
 mod well_formed;
 mod words;
+mod wrong_keys;
 
 pub use analysis::IsolationAnalysis;
 pub use levels::{Anomalies, Anomaly, LEVELS, Level, LevelScope};

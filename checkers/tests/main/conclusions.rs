@@ -176,6 +176,32 @@ fn register_uses() -> Vec<Use> {
     uses
 }
 
+/// Whether the operations up to the wrong one have a valid order if each `cas` that was not refused may be a plain write.
+fn holds_without_conditions(found: &Concluded) -> bool {
+    let failed = found.example.failed_at.unwrap();
+    let mut builder = HistoryBuilder::new();
+    for (index, op) in (0..).zip(found.history.operations()) {
+        let is_shown = found.example.operations.contains(&index);
+        let is_write = found.function(index) == "cas" && op.output != Value::Bool(false);
+        let has_returned = found.is_ok(index) && !is_write && (is_shown || op.ret < found.op(failed).ret);
+        if !is_shown && found.before(failed, index) {
+            continue;
+        }
+
+        let complete = Complete {
+            process: &index.to_string(),
+            function: if is_write { "write" } else { found.function(index) },
+            key: NIL,
+            input: if is_write { op.input.as_pair().unwrap().1.clone() } else { op.input.clone() },
+            call: op.call,
+            ret: has_returned.then_some(op.ret),
+            completion: if has_returned { Completion::Ok(op.output.clone()) } else { Completion::Info },
+        };
+        builder.operation(complete).unwrap();
+    }
+    oracle::holds(&builder.finish(), &CasRegister::default())
+}
+
 #[test]
 fn names_of_registers_meet_their_definitions() {
     let names = ["stale-read", "lost-write", "unwritten-read", "aborted-read", "no-valid-order"];
@@ -193,6 +219,7 @@ fn names_of_registers_meet_their_definitions() {
                     let replaced = |write| found.written(write).and(found.seen(write));
                     replaced(from).is_some()
                         && (replaced(from) == replaced(to.unwrap()) || found.is_replaced(from, to.unwrap()))
+                        || found.function(from) == "cas" && holds_without_conditions(&found)
                 }
                 "stale-read" if found.example.because.iter().any(|step| step.kind == Conclusion::FORMERLY_UNNAMED) => {
                     let newer = to.unwrap();

@@ -2,7 +2,7 @@
 
 use crate::baseline::anomaly_of;
 use causet_checkers::explain::AnomalyName;
-use causet_report::outcome::{Issue, Report};
+use causet_report::outcome::{Issue, Report, Violation};
 use std::collections::{BTreeMap, BTreeSet};
 use std::fmt::Write;
 
@@ -21,9 +21,17 @@ pub fn for_new_entries(entries: &[Issue], report: &Report) -> Option<String> {
     for entry in entries {
         // Unrelated faults would share a suppression of what has no name.
         let Some(anomaly) = anomaly_of(entry).filter(|id| *id != AnomalyName::NoValidOrder.id()) else { continue };
-        let is_own = |fingerprint: &str| entry.fingerprint.starts_with(fingerprint) && !fingerprint.is_empty();
-        if let Some(result) = report.results.iter().find(|result| result.fingerprints().any(is_own)) {
-            anomalies.entry(Scope { property: &result.property, input: &result.known_as }).or_default().insert(anomaly);
+        for result in &report.results {
+            let scope = Scope { property: &result.property, input: &result.known_as };
+            let own =
+                result.counterexamples.iter().filter(|example| entry.fingerprint.starts_with(&example.fingerprint));
+            let mut own = own.map(Violation::anomaly).filter(|ids| ids.current == anomaly);
+
+            // If an anomaly that is certain explains it too, one bug is likelier than two.
+            let is_certain = |id: &str| result.counterexamples.iter().any(|example| example.anomaly().current == id);
+            if own.any(|ids| !ids.alternative.is_some_and(is_certain)) {
+                anomalies.entry(scope).or_default().insert(anomaly);
+            }
         }
     }
     if anomalies.is_empty() {

@@ -166,7 +166,8 @@ fn ids_of(anomalies: &BTreeSet<AnomalyIds>, issue: &Issue, stored: &BTreeSet<&st
         let is_narrowed = NARROWED.iter().any(|name| name.id() == current);
         let new = if is_narrowed { format!("{current}{NARROW_SUFFIX}") } else { current.to_owned() };
 
-        let known = [new.as_str(), current].into_iter().chain(anomaly.former).find(is_stored);
+        let known =
+            [new.as_str(), current].into_iter().chain(anomaly.former).chain(anomaly.alternative).find(is_stored);
         ids.insert(known.unwrap_or(&new).to_owned());
     }
     ids

@@ -139,8 +139,10 @@ impl Suppression {
         !self.anomalies.is_empty()
     }
 
+    /// No release that called a lost update a stale read had lists of anomalies.
     fn accepts(&self, anomaly: &AnomalyIds) -> bool {
-        self.anomalies.iter().any(|id| anomaly.include(id))
+        let may_be_former = |id: &str| self.anomalies.len() == 1 || id == AnomalyName::NoValidOrder.id();
+        self.anomalies.iter().any(|id| if may_be_former(id) { anomaly.include(id) } else { anomaly.may_be(id) })
     }
 
     /// A suppression of wrong reads keeps accepting the lost updates that had their id, which its author may not want.
@@ -148,7 +150,7 @@ impl Suppression {
         let is_named = |id: &str| self.anomalies.iter().any(|own| own == id);
         let (id, renamed) = accepted.find_map(|ids| {
             let former = ids.former.filter(|id| *id != AnomalyName::NoValidOrder.id())?;
-            (is_named(former) && !is_named(&ids.current)).then_some((former, ids))
+            (is_named(former) && self.anomalies.len() == 1).then_some((former, ids))
         })?;
         Some(format!("the suppression of `{id}` also accepts a `{}`, which had that id up to 0.1.7", renamed.current))
     }

@@ -8,25 +8,37 @@
 //! ```
 //!
 //! Neither write precedes the other, and only the reads show that 1 replaced 2. In general, a read is stale if the history up
-//! to the violation would be linearizable had the read been called earlier.
+//! to the violation would be linearizable had the read been called earlier. Likewise, an update is lost if it would be linearizable
+//! had a write had no condition. If both are true, the history does not show which one happened.
 
-use super::legal::{MAX_STEPS, holds_from_any_start, possible_starts};
+use super::prefix::Prefix;
 use super::{Violated, reads, updates};
 use crate::explain::AnomalyName;
-use crate::history::Value;
 use crate::isolation::LevelScope;
 use crate::models::Access;
 use crate::models::store::Store;
 use crate::order::Sort;
 use crate::query::Prepared;
 use crate::query::transactions::level_of;
-use crate::verdict::Conclusion;
+use crate::verdict::{Because, Conclusion};
 use std::cmp::Reverse;
 
 /// Each read that is tried costs a search.
 const MAX_READS: usize = 4;
 
-pub(super) fn anomaly(check: &Prepared<'_>, object: &Violated<'_>) -> Option<Conclusion> {
+/// An anomaly, and the step that names another one which explains the history as well.
+pub(super) struct Named {
+    pub(super) conclusion: Conclusion,
+    pub(super) alternative: Option<Because>,
+}
+
+impl From<Conclusion> for Named {
+    fn from(conclusion: Conclusion) -> Self {
+        Self { conclusion, alternative: None }
+    }
+}
+
+pub(super) fn anomaly(check: &Prepared<'_>, object: &Violated<'_>) -> Option<Named> {
     if check.has_transactions() {
         // A level without real time or sessions allows stale reads.
         let is_ordered = object.example.because.iter().any(|step| matches!(step.kind, "realtime" | "session"))
@@ -34,31 +46,39 @@ pub(super) fn anomaly(check: &Prepared<'_>, object: &Violated<'_>) -> Option<Con
         let stale = |object: &Violated<'_>, read| {
             reads::anomaly(object, read).filter(|it| it.name() == AnomalyName::StaleRead && !is_skewed(object, it))
         };
-        return is_ordered.then(|| object.first_to_meet(stale)).flatten();
+        return is_ordered.then(|| object.first_to_meet(stale)).flatten().map(Named::from);
     }
 
     check.custom.is_none().then_some(())?;
-    if check.is_store() {
-        return of_wrong_key(check, object);
+    if !check.is_store() {
+        return of_one_value(check, object);
     }
-    object
-        .first_to_meet(updates::lost_update)
-        .or_else(|| stale_read(check, object))
-        .or_else(|| updates::ignored_condition(check, object))
+
+    // The wrong key of a store has the anomaly that it would have if each listing were a read of that key alone.
+    with_wrong_key(check, object, |object| match object.first_to_meet(reads::anomaly) {
+        Some(found) => Some(object.as_lost_update(&found).unwrap_or(found).into()),
+        None => of_one_value(check, object),
+    })
 }
 
-/// The anomaly that the wrong key of a store would have if each listing were a read of that key alone.
-fn of_wrong_key(check: &Prepared<'_>, group: &Violated<'_>) -> Option<Conclusion> {
-    with_wrong_key(check, group, |object| {
-        let found = object
-            .first_to_meet(reads::anomaly)
-            .or_else(|| object.first_to_meet(updates::lost_update))
-            .or_else(|| stale_read(check, object));
-        match found {
-            Some(found) => object.as_lost_update(&found).or(Some(found)),
-            None => updates::ignored_condition(check, object),
-        }
-    })
+fn of_one_value(check: &Prepared<'_>, object: &Violated<'_>) -> Option<Named> {
+    if let Some(found) = object.first_to_meet(updates::lost_update) {
+        return Some(found.into());
+    }
+
+    let prefix = Prefix::of(check, object)?;
+    let write = updates::unconditional_write(object, &prefix);
+    let Some(conclusion) = stale_read(object, &prefix) else {
+        return Some(updates::ignored_condition(object, write?).into());
+    };
+
+    let alternative = write.map(|write| Because {
+        kind: Conclusion::OR_LOST_UPDATE,
+        from: conclusion.operation,
+        to: None,
+        text: format!("it is a lost update instead if the store ignored the condition of `{}`", object.call(write)),
+    });
+    Some(Named { conclusion, alternative })
 }
 
 /// [`Violated::as_lost_update`] for a group of keys.
@@ -70,11 +90,11 @@ pub(super) fn lost_update_in_store(
     with_wrong_key(check, group, |object| object.as_lost_update(found))
 }
 
-fn with_wrong_key(
+fn with_wrong_key<T>(
     check: &Prepared<'_>,
     group: &Violated<'_>,
-    name: impl FnOnce(&Violated<'_>) -> Option<Conclusion>,
-) -> Option<Conclusion> {
+    name: impl FnOnce(&Violated<'_>) -> Option<T>,
+) -> Option<T> {
     // A key that nothing joins to others is checked alone, and so is the whole group.
     let key = match &group.example.wrong_keys[..] {
         [] if group.example.partition.is_nil() => return None,
@@ -87,60 +107,46 @@ fn with_wrong_key(
     name(&Violated { model: &store, indices: &indices, ..group.clone() })
 }
 
-fn stale_read(check: &Prepared<'_>, object: &Violated<'_>) -> Option<Conclusion> {
-    let history = check.history;
-    let has_footprint = |&index: &u32| matches!(object.model.footprint(history, index), Ok(Some(_)));
-    let has_one_value = check.has_single_values() || object.is_key_of_store();
-    if !has_one_value || !object.is_about_linearizability() || !object.indices.iter().all(has_footprint) {
-        return None;
-    }
-
-    // Later results may be wrong too.
-    let failed = object.example.failed_at?;
-    let is_later =
-        |index: u32| !object.is_shown(index) && history.operation(index).ret >= history.operation(failed).ret;
-    let mut indices = object.indices.to_vec();
-    indices.retain(|&index| !is_later(index) || !object.precedes(failed, index) && !object.only_reads(index));
-    let mut prefix = history.part(&indices);
-    prefix.forget_outcomes((0..).zip(&indices).filter(|(_, index)| is_later(**index)).map(|(position, _)| position));
-
-    let starts = possible_starts(check, object, &indices)?;
-    let budget = check.query.budget.for_explanation(Some(MAX_STEPS), 0);
-    let mut reads = object.suspects().into_iter().filter(|&index| object.only_reads(index)).take(MAX_READS);
+fn stale_read(object: &Violated<'_>, prefix: &Prefix<'_, '_, '_>) -> Option<Conclusion> {
+    // A read that reports a version is not pure, since it makes the version known.
+    let is_read = |index: u32| {
+        matches!(accesses(object, index)[..], [Access::Read { .. }]) && object.history.function(index as usize) != "cas"
+            || object.only_reads(index)
+    };
+    let mut reads = object.suspects().into_iter().filter(|&index| is_read(index)).take(MAX_READS);
     reads.find_map(|read| {
-        let (position, seen) = (indices.binary_search(&read).ok()?, accesses(object, read).pop()?);
-        let differs = |value: Value| match &seen {
-            Access::Read { value: own, .. } | Access::Write { value: own, .. } => value != *own,
-            // A listing of keys alone shows only that the key is there.
-            Access::Other { value: absent, .. } => object.is_key_of_store() && value == *absent,
-            Access::Members(_) => false,
-        };
-        let holds_if_overlapping = |other: u32| {
-            let variant = prefix.clone().with_call(position, history.operation(other).ret);
-            holds_from_any_start(check, object, &variant, &starts, &budget) == Some(true)
-        };
+        let seen = accesses(object, read).pop()?;
+        let differs = |other: u32| accesses(object, other).last().is_some_and(|left| contradicts(object, left, &seen));
 
-        let mut earlier = indices.clone();
-        earlier.retain(|&other| object.precedes(other, read) && value_after(object, other).is_some_and(differs));
-        earlier.order_by_key(|&other| (Reverse(history.operation(other).ret), !object.is_shown(other)));
-        earlier.last().filter(|&&first| holds_if_overlapping(first))?;
+        let mut earlier = prefix.indices.clone();
+        earlier.retain(|&other| object.precedes(other, read) && differs(other));
+        earlier.order_by_key(|&other| (Reverse(object.history.operation(other).ret), !object.is_shown(other)));
+        earlier.last().filter(|&&first| prefix.holds_if_overlapping(read, first))?;
 
-        let missed = *earlier.get(earlier.partition_point(|&other| !holds_if_overlapping(other)))?;
+        let missed = *earlier.get(earlier.partition_point(|&other| !prefix.holds_if_overlapping(read, other)))?;
         let sentence = object.missed(object.result(read), missed, read);
         Some(Conclusion::new(AnomalyName::StaleRead, read, Some(missed), sentence))
     })
 }
 
-fn accesses(object: &Violated<'_>, index: u32) -> Vec<Access> {
-    object.model.footprint(object.history, index).ok().flatten().unwrap_or_default()
+/// Whether two operations saw or left different values. A listing of keys alone shows only that a key is not absent.
+fn contradicts(object: &Violated<'_>, one: &Access, other: &Access) -> bool {
+    use Access::{Other, Read, Write};
+    match (one, other) {
+        (
+            Read { value: one, .. } | Write { value: one, .. },
+            Read { value: other, .. } | Write { value: other, .. },
+        ) => one != other,
+        (Read { value, .. } | Write { value, .. }, Other { value: absent, .. })
+        | (Other { value: absent, .. }, Read { value, .. } | Write { value, .. }) => {
+            object.is_key_of_store() && value == absent
+        }
+        _ => false,
+    }
 }
 
-/// The value that an operation saw or left.
-fn value_after(object: &Violated<'_>, index: u32) -> Option<Value> {
-    match accesses(object, index).pop()? {
-        Access::Read { value, .. } | Access::Write { value, .. } => Some(value),
-        _ => None,
-    }
+fn accesses(object: &Violated<'_>, index: u32) -> Vec<Access> {
+    object.model.footprint(object.history, index).ok().flatten().unwrap_or_default()
 }
 
 /// Whether a transaction saw a write that is no older than the one that it missed, and so read no snapshot.

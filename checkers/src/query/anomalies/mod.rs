@@ -22,6 +22,7 @@ mod ids;
 mod legal;
 mod locks;
 mod observed;
+mod prefix;
 mod reads;
 mod updates;
 mod weaker;
@@ -109,6 +110,7 @@ pub(super) fn add_conclusion(
     // The name of a cycle behind a seeding transaction gives way to that of a stale read, which baselines may have.
     let is_settled = defined.is_some() || has_name && !object.is_seeded();
     let newly_named = if is_settled { None } else { entangled::anomaly(check, &object) };
+    let (newly_named, alternative) = newly_named.map(|named| (named.conclusion, named.alternative)).unzip();
     let renamed = newly_named.or_else(|| match check.is_store() {
         true => entangled::lost_update_in_store(check, &object, defined.as_ref()?),
         false => object.as_lost_update(defined.as_ref()?),
@@ -143,6 +145,7 @@ pub(super) fn add_conclusion(
     example.wrong_keys = wrong_keys;
     if is_defined {
         example.because.retain(|step| step.kind != "anomaly");
+        example.because.extend(alternative.flatten());
         example.because.extend(former_mark.flatten());
         example.because.push(conclusion.step());
     } else {

@@ -1,14 +1,18 @@
 //! Lost updates: two conditional writes replaced the same value or version, and it was not written again between them.
 //! Or one succeeded although its condition did not hold.
 
-use super::legal::{MAX_STEPS, holds_from_any_start};
+use super::prefix::Prefix;
 use super::{Violated, short};
 use crate::explain::{AnomalyName, Sentence};
 use crate::history::Value;
 use crate::models::store::{self, KeyOp, Store};
-use crate::models::{Access, ChangedVersions, Model, Start, VersionedKv};
-use crate::query::Prepared;
+use crate::models::{Access, ChangedVersions, Model, VersionedKv};
+use crate::order::Sort;
 use crate::verdict::Conclusion;
+use std::cmp::Reverse;
+
+/// Each write that is tried costs a search.
+const MAX_WRITES: usize = 4;
 
 pub(super) fn lost_update(object: &Violated<'_>, write: u32) -> Option<Conclusion> {
     let expected = replaced_by(object, write)?;
@@ -47,36 +51,36 @@ pub(super) fn overwrite(object: &Violated<'_>, stale: &Conclusion) -> Option<Con
     Some(Conclusion::new(AnomalyName::LostUpdate, stale.operation, stale.other, sentence))
 }
 
-/// The operation that no order includes, if it is a conditional write that succeeded, and the version that it returned is not to blame.
-pub(super) fn ignored_condition(check: &Prepared<'_>, object: &Violated<'_>) -> Option<Conclusion> {
-    let write = object.example.failed_at.filter(|_| object.is_about_linearizability())?;
-    replaced_by(object, write)?;
-
-    if versions_of_change(object, write).is_some_and(|change| change.created.is_some()) {
-        let has_returned = |index: u32| object.history.operation(index).ret <= object.history.operation(write).ret;
-        let mut indices = Vec::from_iter(object.not_after(write).chain([write]));
-        indices.sort_unstable();
-
-        let position = indices.binary_search(&write).ok()? as u32;
-        let mut prefix = object.history.part(&indices).with_results([(position, Value::Bool(true))]);
-        prefix.forget_outcomes((0..).zip(&indices).filter(|(_, index)| !has_returned(**index)).map(|(at, _)| at));
-        let budget = check.query.budget.for_explanation(Some(MAX_STEPS), 0);
-        let start = if object.knows_start() { Start::Absent } else { Start::Unknown };
-        if holds_from_any_start(check, object, &prefix, &[start], &budget)? {
-            return None;
-        }
+/// The conditional write that took effect although its condition did not hold, if that is all that is wrong.
+pub(super) fn unconditional_write(object: &Violated<'_>, prefix: &Prefix<'_, '_, '_>) -> Option<u32> {
+    let mut writes = prefix.conditional_writes();
+    if writes.is_empty() || !prefix.holds_without_conditions(&writes) {
+        return None;
     }
 
-    let claim = format!("{} succeeded", object.call(write));
-    let changes = object.example.operations.iter().copied().filter(|&other| !object.only_reads(other));
-    let missed =
-        changes.filter(|&other| object.precedes(other, write)).max_by_key(|&it| object.history.operation(it).ret);
-    let sentence =
-        match missed.filter(|&other| replaced_by(object, write).is_some_and(|it| !may_write(object, other, &it))) {
-            Some(other) => object.missed(claim, other, write),
-            None => Sentence::about(write, claim).say(", but its condition did not hold"),
-        };
-    Some(Conclusion::new(AnomalyName::LostUpdate, write, missed.or(Some(write)), sentence))
+    let call = |write: u32| object.history.operation(write).call;
+    writes.order_by_key(|&write| (!object.is_blamed(write), !object.is_shown(write), Reverse(call(write))));
+    let alone = writes.iter().take(MAX_WRITES).find(|&&write| prefix.holds_without_conditions(&[write]));
+    alone.or(writes.first()).copied()
+}
+
+/// The conclusion about such a write.
+pub(super) fn ignored_condition(object: &Violated<'_>, write: u32) -> Conclusion {
+    let expected = replaced_by(object, write);
+    let replaces_it = |&other: &u32| {
+        object.precedes(other, write)
+            && !object.only_reads(other)
+            && expected.as_ref().is_some_and(|expected| !may_write(object, other, expected))
+    };
+    let shown = object.example.operations.iter().copied();
+    let missed = shown.filter(replaces_it).max_by_key(|&other| object.history.operation(other).ret);
+
+    let claim = format!("{} {}", object.call(write), if object.is_ok(write) { "succeeded" } else { "took effect" });
+    let sentence = match missed {
+        Some(other) if object.is_blamed(write) => object.missed(claim, other, write),
+        _ => Sentence::about(write, claim).say(", but its condition did not hold"),
+    };
+    Conclusion::new(AnomalyName::LostUpdate, write, missed.or(object.example.failed_at), sentence)
 }
 
 /// The versions that an operation names, if it is a successful change of a `versioned-kv`.

@@ -96,6 +96,7 @@ impl Mapper {
         let inferred = infer::infer(&options.mapping, &options.ignored_fields, sample);
         let has_tuples = keys == KeyMode::Tuple || keys == KeyMode::Auto && shows_tuples(&inferred.mapping, sample);
         let mut unused = Unused::new(&inferred.mapping, &options.mapping, inferred.has_structs);
+        unused.inventory.is_of_recorder = recorders::has_written(sample);
         for (path, line) in &inferred.guesses {
             unused.inventory.guess(At::START, (path, &Value::Nil), Guess::Setting(line.clone()));
         }

@@ -3,10 +3,11 @@
 //! A check stops at one counterexample for each key, or each group of joined keys. If the gate accepts that anomaly, a different
 //! one on the same key must still fail it, and so must the same one on another key of the group. So the wrong result is
 //! forgotten, as if its operation had timed out, and the history is checked again until it holds. Of a listing or a transaction,
-//! only the reads of the wrong keys are forgotten at first.
+//! only the reads of the wrong keys are forgotten at first. Of a lost update, it is the condition, since later reads see its value.
 //! Forgetting a result only allows more orders, so whatever is still violated is violated in the recorded history too.
 
 use causet_checkers::Shrink;
+use causet_checkers::explain::AnomalyName;
 use causet_checkers::history::History;
 use causet_report::outcome::{Answer, CheckResult, Violation};
 
@@ -50,7 +51,8 @@ fn forget(history: &mut History, examples: &[Violation]) -> bool {
     for example in examples {
         let wrong = wrong_results(example);
         let keys = Vec::from_iter(example.wrong_keys.iter().map(|key| key.0.clone()));
-        if history.forget_reads(&wrong, &keys) {
+        let update = example.conclusion.as_ref().filter(|it| it.anomaly == AnomalyName::LostUpdate.id());
+        if update.is_some_and(|it| history.forget_condition(it.operation)) || history.forget_reads(&wrong, &keys) {
             has_changed = true;
         } else {
             whole.extend(wrong);

@@ -376,7 +376,7 @@ fn explain(out: &mut String, report: &Report, result: &CheckResult, look: &Look)
     if shown.len() > limit {
         let keys: Vec<String> = (shown[limit..].iter())
             .take(10)
-            .filter_map(|example| example.partition.as_ref().map(ToString::to_string))
+            .filter_map(|example| example.named_key().map(ToString::to_string))
             .collect();
         let more = shown.len() - limit;
         put!(out, "    {DIM}… and {more} more keys: {}{DIM:#}", keys.join(", "));

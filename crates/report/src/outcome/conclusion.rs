@@ -14,11 +14,18 @@ pub struct AnomalyIds {
     pub current: String,
     /// The id that an earlier release gave it.
     pub former: Option<&'static str>,
+    /// Another anomaly that explains the history as well.
+    pub alternative: Option<&'static str>,
 }
 
 impl AnomalyIds {
     pub fn include(&self, id: &str) -> bool {
-        self.current == id || self.former == Some(id)
+        self.may_be(id) || self.former == Some(id)
+    }
+
+    /// The same without the ids of earlier releases.
+    pub fn may_be(&self, id: &str) -> bool {
+        self.current == id || self.alternative == Some(id)
     }
 
     /// Whether this is a lost update that a release did not report, because an earlier anomaly of its key had the same id.
@@ -57,7 +64,7 @@ pub(super) fn with_headlines<S: Serializer>(violations: &[Violation], to: S) -> 
 impl Violation {
     /// The conclusion in one line, with the places of its operations.
     pub fn headline(&self) -> Headline {
-        let key = self.partition.as_deref().unwrap_or(&Value::Nil);
+        let key = self.named_key().unwrap_or(&Value::Nil);
         let Some(conclusion) = &self.conclusion else {
             let anomaly = AnomalyName::NoValidOrder;
             return Headline { anomaly: anomaly.id().to_owned(), text: anomaly.title(key) };
@@ -67,10 +74,21 @@ impl Violation {
         Headline { anomaly: conclusion.anomaly.clone(), text }
     }
 
+    /// The key that reports name. Of a group that listings join, that is the wrong one.
+    #[doc(hidden)]
+    pub fn named_key(&self) -> Option<&Value> {
+        match &self.wrong_keys[..] {
+            [key] if self.partition.is_some() => Some(key),
+            _ => self.partition.as_deref(),
+        }
+    }
+
     #[doc(hidden)]
     pub fn anomaly(&self) -> AnomalyIds {
         let former = self.because.iter().find_map(|step| Conclusion::former_id(&step.kind));
-        AnomalyIds { current: self.headline().anomaly, former }
+        let may_be_update = self.because.iter().any(|step| step.kind == Conclusion::OR_LOST_UPDATE);
+        let alternative = may_be_update.then(|| AnomalyName::LostUpdate.id());
+        AnomalyIds { current: self.headline().anomaly, former, alternative }
     }
 
     /// The steps to show below the conclusion, each with the number of cases that it is nested in. Context is marked at its operation.
