@@ -196,7 +196,11 @@ impl Format {
     /// Only I/O errors; malformed content is reported in [`Reading::skipped`].
     pub fn read(&self, source: &mut Source, into: &mut Reading) -> io::Result<()> {
         if let Some(read) = self.read {
-            return read(source, into);
+            let result = read(source, into);
+            for trace in into.spans.heed_jaeger() {
+                into.skipped.push(format!("trace {trace:032x}"), "Jaeger cut a trace at its `max_trace_size`");
+            }
+            return result;
         }
         if !source.peek(1)?.is_empty() {
             let reason = format!("{} is an output format of `causet convert`; it can't be read", self.entry.id);

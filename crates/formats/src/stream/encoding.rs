@@ -4,10 +4,14 @@
 //! `Ã©` is valid UTF-8 for `é`, so a guess would make a garbled read look right.
 
 use super::at::BOM;
-use encoding_rs_io::DecodeReaderBytesBuilder;
+use super::utf_16::Utf16;
 use std::io::{self, Cursor, Read};
 
 pub(crate) const WRONG_ENCODING: &str = "invalid UTF-8; save the file as UTF-8";
+
+const LITTLE_ENDIAN: &[u8] = b"\xff\xfe";
+const BIG_ENDIAN: &[u8] = b"\xfe\xff";
+const MARKS: [&[u8]; 3] = [BOM, LITTLE_ENDIAN, BIG_ENDIAN];
 
 pub(super) struct Decoded {
     pub(super) bytes: Box<dyn Read + Send>,
@@ -18,15 +22,13 @@ pub(super) struct Decoded {
 pub(super) fn decoded(mut stream: Box<dyn Read + Send>) -> Decoded {
     let mut head = Vec::new();
     let error = stream.by_ref().take(4).read_to_end(&mut head).err();
-    let (has_mark, is_protobuf) = (head.starts_with(BOM), is_length_of_protobuf(&head));
-    let whole = Cursor::new(head).chain(Failing(error)).chain(stream);
-    if is_protobuf {
-        return Decoded { bytes: Box::new(whole), start: 0 };
+    let mark = if is_length_of_protobuf(&head) { None } else { MARKS.into_iter().find(|mark| head.starts_with(mark)) };
+    let rest = Cursor::new(head.split_off(mark.map_or(0, <[u8]>::len))).chain(Failing(error)).chain(stream);
+    match mark {
+        Some(LITTLE_ENDIAN) => Decoded { bytes: Box::new(Utf16::new(rest, false)), start: 0 },
+        Some(BIG_ENDIAN) => Decoded { bytes: Box::new(Utf16::new(rest, true)), start: 0 },
+        _ => Decoded { bytes: Box::new(rest), start: head.len() as u64 },
     }
-
-    // Without `utf8_passthru`, invalid bytes after a mark would become U+FFFD, and different values equal.
-    let text = DecodeReaderBytesBuilder::new().utf8_passthru(true).strip_bom(true).build(whole);
-    Decoded { bytes: Box::new(text), start: if has_mark { BOM.len() as u64 } else { 0 } }
 }
 
 /// Whether what looks like a mark of UTF-16 is the varint before a message of OTLP, whose first tag is 0x0a.
@@ -83,6 +85,13 @@ mod tests {
             assert_eq!(read(bytes), bytes);
         }
         assert_eq!(read(&b"\xef\xbb\xbfcaf\xe9"[..]), b"caf\xe9");
+    }
+
+    #[test]
+    fn invalid_utf_16_stays_invalid() {
+        assert_eq!(read(&b"\xff\xfea\0\x3d\xd8b\0\x00\xdec\0"[..]), b"a\xffb\xffc");
+        assert_eq!(read(&b"\xfe\xff\0a\xd8\x3d"[..]), b"a\xff");
+        assert_eq!(read(&b"\xff\xfea\0b"[..]), b"a\xff");
     }
 
     #[test]

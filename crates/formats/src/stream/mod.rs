@@ -11,4 +11,5 @@ pub(super) mod hits;
 pub(super) mod in_order;
 pub(super) mod lines;
 pub(super) mod source;
+mod utf_16;
 pub(super) mod window;

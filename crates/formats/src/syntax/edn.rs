@@ -2,7 +2,8 @@
 //!
 //! Existing EDN crates recurse, or require a complete valid `&str` and stop at the first error. Histories need a parser
 //! that handles damaged bytes and forms truncated at the end of a buffer, and reports error positions. It implements
-//! the whole grammar (github.com/edn-format/edn) and Clojure's extensions: metadata, namespaced maps, ratios, `##NaN`.
+//! the whole grammar (github.com/edn-format/edn) and Clojure's extensions: metadata, namespaced maps, ratios, `##NaN`,
+//! regular expressions and vars.
 //! [`Forms`](super::edn_forms::Forms) applies it to a stream.
 //!
 //! Forms are converted as follows, so that a checker can distinguish different forms:
@@ -247,6 +248,8 @@ impl<'a> Parser<'a> {
             b'{' => self.open(Frame::Items(Vec::new(), b'}'), 2),
             b'_' => self.open(Frame::Discard, 2),
             b'^' => self.open(Frame::Meta(false), 2),
+            b'\'' => self.open(Frame::Tag("#var".to_owned()), 2),
+            b'"' => Ok(Some(Value::map([(Value::str("#regex"), self.regex()?)]))),
             b'#' => {
                 let (text, end) = self.token(self.at + 2)?;
                 let value = match text {
@@ -328,6 +331,7 @@ mod tests {
             ("[{:a 1, \"b\" :c, 2 nil}]", r#"[{2: null, "a": 1, "b": ":c"}]"#),
             ("[#:ns{:a 1 :x/b 2 :_/c 3}]", r#"[{"c": 3, "ns/a": 1, "x/b": 2}]"#),
             ("[#inst \"1985\" #a/b #c d]", r##"[{"#inst": "1985"}, {"#a/b": {"#c": "'d"}}]"##),
+            (r##"[#"a" #'a/b]"##, r##"[{"#regex": "a"}, {"#var": "'a/b"}]"##),
             ("[1 #_2 #_ #_ 3 4 #_[#_5 6] 7]", "[1, 7]"),
             ("[^:dynamic a ^{:x 1} [2] ^String ^:b #^c d]", r#"["'a", [2], "'d"]"#),
             ("[#object[java.lang.Thread 0x1F \"x\"]]", r##"[{"#object": ["'java.lang.Thread", 31, "x"]}]"##),
@@ -354,7 +358,6 @@ mod tests {
             ("[^1 x]", 2, "metadata"),
             ("[^{:type :ok} {}]", 12, "operation"),
             ("#:a [1]", 0, "namespaced map"),
-            ("#\"re\"", 0, "after `#`"),
             ("#<Object>", 0, "after `#`"),
             ("@x", 0, "expected a form"),
             (")", 0, "unmatched"),
@@ -366,7 +369,7 @@ mod tests {
         let nest = |depth: usize| ["[".repeat(depth), "]".repeat(depth)].concat();
         assert!(parse(&nest(MAX_DEPTH)).is_ok());
         assert!(matches!(parse(&nest(MAX_DEPTH + 1)), Err(Stop::Bad(_))));
-        for text in ["[1 2", "\"abc", "{:a", "#_", "#x", "^:a", "#{", "\"a\\"] {
+        for text in ["[1 2", "\"abc", "{:a", "#_", "#x", "^:a", "#{", "\"a\\", "#\"a\\\""] {
             assert_eq!(parse(text), Err(Stop::Open(text.len())), "{text}");
         }
         assert_eq!(parse("{:a [1 2\n{:type :ok}"), Err(Stop::Open(9)));

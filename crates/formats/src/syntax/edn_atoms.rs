@@ -134,6 +134,30 @@ impl<'a> Parser<'a> {
         }
     }
 
+    /// The pattern of `#"…"`. A backslash belongs to it, and only keeps a quote from ending it.
+    pub(super) fn regex(&mut self) -> Result<Value, Stop> {
+        let start = self.at + 2;
+        let mut end = start;
+        loop {
+            match self.bytes.get(end) {
+                None => return self.short(),
+                Some(b'"') => break,
+                Some(b'\\') if self.bytes.get(end + 1) != Some(&b'\n') => end += 1,
+                Some(b'\n') => self.check_cut(end + 1)?,
+                Some(_) => {}
+            }
+            end += 1;
+        }
+
+        match std::str::from_utf8(&self.bytes[start..end]) {
+            Ok(pattern) => {
+                self.at = end + 1;
+                Ok(Value::str(pattern))
+            }
+            Err(error) => self.bad(start + error.valid_up_to(), WRONG_ENCODING),
+        }
+    }
+
     /// The character of an escape whose backslash is before `at`, and its width.
     fn escape(&self, at: usize) -> Result<(char, usize), Stop> {
         let Some(byte) = self.bytes.get(at) else { return self.short() };

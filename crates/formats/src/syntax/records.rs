@@ -144,6 +144,47 @@ impl<'s> Records<'s> {
         }
     }
 
+    /// After records that [end with their list](Self::ends_with_list): passes the rest of the object around that list, and leaves
+    /// the source at what follows.
+    pub(crate) fn leave_wrapper(mut self) -> io::Result<()> {
+        let (mut depth, mut previous) = (2_usize, b' ');
+        let (mut is_quoted, mut is_escaped) = (false, false);
+        let mut is_after = |byte: u8| {
+            // An object without its closing brace ends where the next one begins.
+            if depth == 0 || !is_quoted && depth == 1 && matches!(byte, b'{' | b'[') && previous != b':' {
+                return true;
+            }
+            match byte {
+                _ if is_escaped => is_escaped = false,
+                b'\\' if is_quoted => is_escaped = true,
+                b'"' => is_quoted = !is_quoted,
+                // No string has a line feed, so this one was cut.
+                b'\n' if is_quoted => return true,
+                _ if is_quoted => {}
+                b'{' | b'[' => depth += 1,
+                b'}' | b']' => depth -= 1,
+                _ => {}
+            }
+            if !byte.is_ascii_whitespace() {
+                previous = byte;
+            }
+            false
+        };
+
+        loop {
+            self.window.fill(1)?;
+            let rest = self.window.rest();
+            let (end, length) = (rest.iter().copied().position(&mut is_after), rest.len());
+            self.advance(end.unwrap_or(length));
+            if end.is_some() || length == 0 {
+                break;
+            }
+        }
+        self.window.source.unread(&self.window.buffer[self.window.at..self.window.end]);
+        self.window.source.first_line = self.at.line;
+        Ok(())
+    }
+
     fn object(&mut self) -> io::Result<Found> {
         let (at, mut size) = (self.at, HEAD);
         let Bad { at: place, reason } = loop {

@@ -497,6 +497,17 @@ impl<R: Read> TableRows<R> {
         cell.split(|byte| matches!(byte, b'\n' | b'\r')).skip(1).any(|line| cells(line) >= self.names.len().max(2))
     }
 
+    /// Whether the text ends within a quoted cell of the present row.
+    fn ends_in_quotes(&self) -> bool {
+        // After a separator and a space, the parser takes a quote for text.
+        let is_open = |cell: &[u8]| {
+            let quoted = cell.strip_prefix(b" ").and_then(|rest| rest.trim_ascii_start().strip_prefix(b"\""));
+            quoted.is_some_and(|text| !text.contains(&b'"'))
+        };
+        let text = self.reader.get_ref();
+        text.has_ended_in_quotes() || text.has_ended() && self.row.iter().next_back().is_some_and(is_open)
+    }
+
     /// The names of the columns.
     pub(crate) fn names(&self) -> &[Value] {
         &self.names
@@ -531,7 +542,8 @@ impl<R: Read> TableRows<R> {
             let is_rule = trimmed().flatten().all(|byte| b"-:+".contains(byte)) && trimmed().flatten().count() > named;
             let is_header = |cells: &Vec<&str>| cells.iter().copied().eq(self.names.iter().filter_map(Value::as_str));
             let is_remark = self.row.len() < named && trimmed().next().is_some_and(is_comment);
-            if is_rule || filled == 0 || cells.as_ref().is_some_and(is_header) || is_remark {
+            let is_cut = self.ends_in_quotes();
+            if !is_cut && (is_rule || filled == 0 || cells.as_ref().is_some_and(is_header) || is_remark) {
                 continue;
             }
 
@@ -546,6 +558,7 @@ impl<R: Read> TableRows<R> {
                 _ if has_lines && trimmed().any(|cell| self.has_rows(cell)) => {
                     Err("a cell contains further rows; is a closing quote missing?".to_owned())
                 }
+                _ if is_cut => Err("the file is cut: it ends within a quoted cell".to_owned()),
                 Some(cells) => Ok(&cells[..]),
             };
             return Ok(Some(take(at, &self.names, cells)));

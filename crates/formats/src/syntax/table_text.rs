@@ -18,7 +18,8 @@ pub(super) struct TableText<R> {
     inner: BufReader<R>,
     /// The rest of the present line, if spaces separate the columns.
     line: Option<Cursor<Vec<u8>>>,
-    has_ended: bool,
+    /// How many reads have found no more bytes. The first one gives the parser a line feed, which ends any row but a quoted one.
+    reads_at_end: usize,
     /// The positions of the first byte and of the next one.
     start: At,
     reached: At,
@@ -32,7 +33,7 @@ impl<R: Read> TableText<R> {
         Self {
             inner: BufReader::new(inner),
             line: has_spaces.then(Cursor::default),
-            has_ended: false,
+            reads_at_end: 0,
             start,
             reached: start,
             is_within_line: false,
@@ -69,7 +70,12 @@ impl<R: Read> TableText<R> {
 
     /// Whether a read has found no more bytes.
     pub(super) fn has_ended(&self) -> bool {
-        self.has_ended
+        self.reads_at_end > 0
+    }
+
+    /// Whether the row that was just read ends within quotes.
+    pub(super) fn has_ended_in_quotes(&self) -> bool {
+        self.reads_at_end > 1
     }
 }
 
@@ -88,8 +94,16 @@ impl<R: Read> Read for TableText<R> {
         };
 
         self.note_lines(&buf[..length]);
-        self.has_ended = length == 0;
-        Ok(length)
+        if length > 0 || buf.is_empty() {
+            return Ok(length);
+        }
+
+        self.reads_at_end += 1;
+        if self.has_ended_in_quotes() {
+            return Ok(0);
+        }
+        buf[0] = b'\n';
+        Ok(1)
     }
 }
 

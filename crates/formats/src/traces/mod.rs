@@ -7,6 +7,7 @@ mod named_ids;
 pub mod otlp;
 pub mod parquet;
 pub(super) mod records;
+mod response_errors;
 mod scalars;
 mod shared_spans;
 pub(super) mod shiviz;

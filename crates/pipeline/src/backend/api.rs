@@ -70,6 +70,17 @@ fn has(body: &[u8], text: &str) -> bool {
     memmem::find(body, text.as_bytes()).is_some()
 }
 
+/// Asks Jaeger for traces as they are stored. Otherwise it shifts times, removes links without a context, and cuts large traces.
+fn raw(parameter: &'static str) -> (&'static str, String) {
+    (parameter, "true".to_owned())
+}
+
+/// Whether Tempo refused a search because of its `max_duration` or `max_scanned_bytes`, and a shorter one may succeed.
+fn is_too_long(failure: &Failure, length_ns: u64) -> bool {
+    failure.message.contains("start and end exceeds") && length_ns > 60 * SECOND
+        || failure.message.contains("reads too much data") && length_ns > SECOND
+}
+
 impl<'a> Api<'a> {
     /// Asks Jaeger which API it has: recent versions no longer search with that of the UI.
     pub(super) fn connect(address: &'a Address, context: &'a Context) -> Result<Self, String> {
@@ -203,7 +214,8 @@ impl<'a> Api<'a> {
         let (path, parameters) = match self.dialect {
             Dialect::JaegerUi => {
                 let [start, end] = [start, end].map(|time| (time / MICROSECOND).to_string());
-                ("/api/traces", vec![("service", name()), ("start", start), ("end", end), ("limit", limit.to_string())])
+                let rest = [("service", name()), ("start", start), ("end", end), ("limit", limit.to_string())];
+                ("/api/traces", rest.into_iter().chain([raw("raw")]).collect())
             }
             Dialect::JaegerV3 => {
                 let [start, end] = [start, end].map(|time| timestamp(time).to_string());
@@ -211,7 +223,7 @@ impl<'a> Api<'a> {
                 let limits = ["query.num_traces", "query.search_depth"].map(|name| (name, limit.to_string()));
                 let rest =
                     [("query.service_name", name()), ("query.start_time_min", start), ("query.start_time_max", end)];
-                ("/api/v3/traces", rest.into_iter().chain(limits).collect())
+                ("/api/v3/traces", rest.into_iter().chain(limits).chain([raw("query.raw_traces")]).collect())
             }
             Dialect::Tempo => {
                 let condition = service.map(|name| format!("resource.service.name = {}", Value::from(name)));
@@ -241,10 +253,7 @@ impl<'a> Api<'a> {
             Err(failure) if failure.is_not_found() && failure.message.to_lowercase().contains("no traces found") => {
                 Ok(Page::default())
             }
-            // Tempo's `max_duration`.
-            Err(failure) if failure.message.contains("start and end exceeds") && end - start > 60 * SECOND => {
-                Ok(Page { is_too_long: true, ..Page::default() })
-            }
+            Err(failure) if is_too_long(&failure, end - start) => Ok(Page { is_too_long: true, ..Page::default() }),
             // Jaeger on ClickHouse has a maximum, which its operator can set.
             Err(failure) if limit > self.client.address.page_size && failure.may_be_too_large() => {
                 Ok(Page { is_too_deep: true, ..Page::default() })
@@ -255,10 +264,15 @@ impl<'a> Api<'a> {
 
     /// The trace with this id; the page is empty if there is none.
     pub(super) fn lookup(&self, id: u128) -> Result<Page, Failure> {
+        let parameters = match self.dialect {
+            Dialect::JaegerUi => vec![raw("raw")],
+            Dialect::JaegerV3 => vec![raw("raw_traces")],
+            Dialect::Tempo | Dialect::Zipkin => Vec::new(),
+        };
         let get = |path: &str| {
             // Zipkin and Jaeger store an id of 64 bits with 16 digits.
             let digits = if id >> 64 == 0 && self.dialect != Dialect::Tempo { 16 } else { 32 };
-            match self.client.get(&format!("{path}/{id:0digits$x}"), &[]) {
+            match self.client.get(&format!("{path}/{id:0digits$x}"), &parameters) {
                 Ok(body) => Ok(Some(self.page(body)?)),
                 Err(failure) if failure.is_not_found() => Ok(None),
                 Err(failure) => Err(failure),
@@ -312,23 +326,14 @@ impl<'a> Api<'a> {
         } else if !text.starts_with(opening.as_bytes()) {
             return Err(self.unexpected(text));
         }
-        let mut gaps = Vec::new();
-        // With the traces that it could read, Jaeger lists the errors of the others.
-        let errors = memmem::rfind(text, "\"errors\":".as_bytes()).map(|at| &text[at + "\"errors\":".len()..]);
-        let errors =
-            errors.and_then(|rest| serde_json::Deserializer::from_slice(rest).into_iter::<Value>().next()?.ok());
-        let error = errors.as_ref().and_then(|errors| errors[0]["msg"].as_str());
-        gaps.extend(error.map(|error| format!("Jaeger reports: {}", self.client.excerpt(error.as_bytes()))));
-        if has(text, " spans, showing first ") {
-            gaps.push("Jaeger cut a trace at its `max_trace_size`".to_owned());
-        }
-        if !has(text, id) && !has(text, "\"span_id\"") {
+        // A response without spans may still list errors, which the reader reports.
+        if !has(text, id) && !has(text, "\"span_id\"") && !has(text, "\"errors\"") {
             let is_known = |name: &String| ["data", "result", "trace", "batches", "metrics"].contains(&&**name);
             return match self.json(text)? {
                 Value::Object(fields) if !fields.is_empty() && !fields.keys().any(is_known) => {
                     Err(self.unexpected(text))
                 }
-                _ => Ok(Page { gaps, ..Page::default() }),
+                _ => Ok(Page::default()),
             };
         }
         // Jaeger 1 gives a root a parent of zeros, which OTLP forbids.
@@ -339,7 +344,7 @@ impl<'a> Api<'a> {
         let mut reading = Reading::default();
         let format = by_id(self.format()).ok_or("the format is missing")?;
         format.read(&mut Source::plain(body), &mut reading).map_err(|error| error.to_string())?;
-        gaps.extend(reading.skipped.first().iter().map(|skip| self.client.hidden(&skip.reason)));
+        let gaps = reading.skipped.first().iter().map(|skip| self.client.excerpt(skip.reason.as_bytes())).collect();
         let spans = reading.spans.finish();
         Ok(Page { traces: listed(&spans), spans, gaps, ..Page::default() })
     }

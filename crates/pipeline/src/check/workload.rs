@@ -4,7 +4,7 @@
 
 use crate::CheckOptions;
 use crate::inputs::read::Origin;
-use causet_checkers::history::{History, Value};
+use causet_checkers::history::{History, Status, Value};
 use causet_checkers::isolation::LEVELS;
 use causet_checkers::{OpenStart, Query, QueryError, prepare, properties};
 use causet_formats::input::jepsen_run::JepsenRun;
@@ -69,6 +69,7 @@ impl Workload {
         if let Some(origin) = whole_run.filter(|_| own.is_none() || given.model.is_none()) {
             workload.properties = promised;
             workload.describe(&origin.run);
+            workload.warnings.extend(missed_availability(history, &origin.run));
             if workload.model.as_deref() == Some("bank")
                 && given.model_options.iter().all(|option| option.0 != "balances")
             {
@@ -124,7 +125,9 @@ impl Workload {
             _ => vec!["linearizable".to_owned()],
         };
         if is_maelstrom(run) {
-            let is_total = run.value("availability").is_some_and(|share| share == "total" || share.parse() == Ok(1.0));
+            // Its counterexample shows the operations that did not succeed, also if a lower share was asked for and missed.
+            let is_total = run.value("availability").is_some_and(|share| share == "total" || share.parse() == Ok(1.0))
+                || missed_availability(history, run).is_some();
             workload.properties.push(if is_total { "totally-available" } else { "available" }.to_owned());
         }
         workload
@@ -141,7 +144,7 @@ impl Workload {
         });
     }
 
-    /// Says what was taken from a run, and what it asked for that is not checked.
+    /// Says what was taken from a run.
     fn describe(&mut self, run: &JepsenRun) {
         let tool = if is_maelstrom(run) { "Maelstrom" } else { "Jepsen" };
         let name = maelstrom_workload(run).map(|(name, _)| name).or(self.model.as_deref()).unwrap_or_default();
@@ -153,12 +156,16 @@ impl Workload {
             let text = "the run names no isolation level, so it is Elle's default; `--property` sets another one";
             self.assumptions.push(text.to_owned());
         }
-        if let Some(share) =
-            run.value("availability").and_then(|share| share.parse::<f64>().ok()).filter(|share| *share < 1.0)
-        {
-            self.warnings.push(format!("the run asks for an availability of {share}, which is not checked"));
-        }
     }
+}
+
+/// A sentence, if fewer calls of a Maelstrom run succeeded than the share that it asked for.
+fn missed_availability(history: &History, run: &JepsenRun) -> Option<String> {
+    let share: f64 = run.value("availability")?.parse().ok()?;
+    let all = history.len() + history.failed();
+    let ok = history.operations().iter().filter(|operation| operation.status == Status::Ok).count();
+    let is_missed = is_maelstrom(run) && share < 1.0 && (ok as f64 / all as f64) < share;
+    is_missed.then(|| format!("{ok} of {all} operations succeeded, which is less than --availability {share}"))
 }
 
 /// The isolation levels that a run asked for, by an option or by its name.

@@ -26,7 +26,7 @@ impl Data {
 fn note_omitted(logs: &mut SpanLogs, inputs: &[String], joined: Option<u64>, context: &Context) {
     let OmittedLogs { unrelated, malformed, duplicates, above_limits } = logs.omitted;
     let limits = format!(
-        "above the limits ({} for a span, {} for all; the most severe are kept)",
+        "above the limits ({} for a span, {} for all; exceptions and the most severe are kept)",
         SpanLogs::MAX_PER_SPAN,
         show_size(SpanLogs::MAX_BYTES as u64)
     );

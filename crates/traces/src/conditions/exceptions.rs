@@ -2,7 +2,7 @@
 //! becomes an event. Some formats have it as attributes.
 
 use crate::calls::raised_at;
-use crate::store::{Any, LogKeys, Rows, SpanStore, StoredSpan, Sym};
+use crate::store::{Any, LogKeys, Rows, SpanStore, StoredSpan, Sym, before_cut};
 use std::borrow::Cow;
 
 /// A part of the exception of a span.
@@ -46,7 +46,12 @@ impl ExceptionField {
         let Any::Str(text) = span.attribute(key).or_else(of_events)? else { return None };
 
         let text = store.text(text);
-        if self == Self::Place { raised_at(text).map(Cow::Owned) } else { Some(Cow::Borrowed(text)) }
+        match (self, before_cut(text)) {
+            // The place may be in the lost part of a stack, so it is a cut value of which only the mark is left.
+            (Self::Place, Some(known)) => Some(Cow::Borrowed(&text[known.len()..])),
+            (Self::Place, None) => raised_at(text).map(Cow::Owned),
+            _ => Some(Cow::Borrowed(text)),
+        }
     }
 }
 

@@ -4,7 +4,7 @@
 
 use super::ExceptionField;
 use crate::calls::raised_at;
-use crate::store::{Any, Rows, SpanStore, StoredSpan, Sym};
+use crate::store::{Any, Rows, SpanStore, StoredSpan, Sym, before_cut};
 
 /// The attributes of spans and events that are names or messages.
 const KEYS: [&str; 4] = ["error.type", "exception.message", "exception.type", "http.route"];
@@ -45,14 +45,23 @@ pub(super) fn answers(store: &SpanStore, text: &str, may_read: &dyn Fn(&str) -> 
         })
     };
 
+    let is_cut = |value: Sym| before_cut(store.text(value)).is_some();
+
     // The whole place must be equal, since `app.py:73` is another line than `app.py:7`.
     let stacks = stack_key(text).filter(|key| may_read(key)).and_then(|key| store.key(key));
     let has_place = |rows: Rows| match stacks.and_then(|key| store.attributes().find(rows, key)) {
-        Some(Any::Str(stack)) => raised_at(store.text(stack)).is_some_and(|place| place.to_lowercase() == wanted),
+        Some(Any::Str(stack)) if !is_cut(stack) => {
+            raised_at(store.text(stack)).is_some_and(|place| place.to_lowercase() == wanted)
+        }
         _ => false,
     };
     let is_raised_there = |span: StoredSpan<'_>| {
         stacks.is_some() && (has_place(span.attributes()) || span.events().any(|event| has_place(event.attributes)))
+    };
+
+    let has_cut_value = |rows: Rows| {
+        let stack = stacks.and_then(|key| store.attributes().find(rows, key));
+        values(rows).any(is_cut) || matches!(stack, Some(Any::Str(stack)) if is_cut(stack))
     };
 
     // SDKs repeat the message of an exception in the status.
@@ -62,7 +71,8 @@ pub(super) fn answers(store: &SpanStore, text: &str, may_read: &dyn Fn(&str) -> 
         let own = [span.service(), span.name()].into_iter().chain(message).chain(values(span.attributes()));
         let of_events = span.events().flat_map(|event| values(event.attributes).chain([event.name]));
         let is_found = own.chain(of_events).any(&mut contains) || has_id(span) || is_raised_there(span);
-        (is_found || is_complete(span)).then_some(is_found)
+        let mut rows = span.events().map(|event| event.attributes).chain([span.attributes()]);
+        (is_found || is_complete(span) && !rows.any(has_cut_value)).then_some(is_found)
     };
     store.iter().map(answer).collect()
 }

@@ -78,7 +78,7 @@ pub type NewScope = Scope;
 /// order) and gets the resource later.
 #[derive(Debug)]
 pub struct StoreBuilder {
-    store: SpanStore,
+    pub(super) store: SpanStore,
     pub(super) strings: StringIndex,
     traces: HashTable<u32>,
     /// By the last bits of its id: the trace that a span had last. The spans of a batch are of few traces.
@@ -105,6 +105,16 @@ pub struct StoreBuilder {
     /// Spans that went to the outlet, or were passed over.
     pub(super) gone: usize,
     pub(super) count: InputCount,
+    pub(super) warnings: JaegerWarnings,
+}
+
+/// How far a builder has read Jaeger's warnings.
+#[derive(Debug, Default)]
+pub(super) struct JaegerWarnings {
+    /// The number of spans in the builder whose warnings were read.
+    pub spans: usize,
+    /// The traces that were cut, until a reader reports them.
+    pub cut_traces: Vec<u128>,
 }
 
 /// Where the spans of the current input begin.
@@ -157,6 +167,7 @@ impl StoreBuilder {
             outlet: None,
             gone: 0,
             count: InputCount::default(),
+            warnings: JaegerWarnings::default(),
         };
         builder.resource(NewResource::default());
         builder.scope(NewScope::default());
@@ -396,6 +407,7 @@ impl StoreBuilder {
     pub fn reset(&mut self, mark: &StoreMark) {
         self.repeated.truncate(&mark.attributes);
         self.logs.reset(&mark.logs);
+        self.warnings.spans = self.warnings.spans.min(mark.spans);
         if mark.resources < self.store.resources.len() || mark.scopes < self.store.scopes.len() {
             self.known_json = Encoded::default();
             self.known_proto = Encoded::default();

@@ -106,9 +106,11 @@ impl StoreBuilder {
     #[doc(hidden)]
     pub fn drain(&mut self) {
         let Some(outlet) = self.outlet.clone().filter(|_| !self.is_empty()) else { return };
+        self.read_warnings();
         let mut full = std::mem::take(self);
         full.store().inputs().iter().for_each(|name| self.begin_input(name));
         self.logs = std::mem::take(&mut full.logs);
+        self.warnings.cut_traces = std::mem::take(&mut full.warnings.cut_traces);
         self.gone = full.seen();
         self.count = InputCount { first: 0, gone_marks: full.counted_marks(), ..full.count };
         // A receiver that has failed says so itself.

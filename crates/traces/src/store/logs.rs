@@ -4,7 +4,7 @@
 //! with logs, and every format that holds events holds them. A log never changes whether its span failed.
 
 use super::attributes::{Any, Rows};
-use super::spans::{Event, SpanId, SpanKind, SpanStore, StatusCode, StoredSpan};
+use super::spans::{Event, SpanId, SpanKind, SpanStore, StoredSpan};
 use super::strings::Sym;
 use crate::statistics::mixed;
 use causet_checkers::order::Sort;
@@ -20,6 +20,8 @@ const EXCEPTION: &str = "log.exception";
 const SEVERITIES: [&str; 6] = ["TRACE", "DEBUG", "INFO", "WARN", "ERROR", "FATAL"];
 const INFO: u8 = 2;
 const ERROR: u8 = 4;
+/// Joining the records of a span takes quadratic time. Its last exceptions stay, and the others count as dropped events.
+const MAX_EXCEPTIONS_PER_SPAN: usize = 1000;
 /// Fewer bytes are not worth sorting.
 const MIN_UNSORTED_BYTES: usize = 8 << 20;
 
@@ -111,9 +113,15 @@ impl SpanLog {
         (self.trace_id, self.span_id)
     }
 
-    /// Instrumentation logs the exceptions of clients as warnings, although they say why a call failed.
+    /// An exception outranks every severity, whatever its own: conditions read the last one of a span, and instrumentation logs
+    /// those of clients as warnings.
     fn importance(&self) -> Reverse<u8> {
-        Reverse(self.severity + if self.exception.is_some() { SEVERITIES.len() as u8 } else { 0 })
+        Reverse(if self.exception.is_some() { SEVERITIES.len() as u8 } else { self.severity })
+    }
+
+    /// Whether it is kept, if so many records of its span are more important.
+    fn fits_after(&self, others: usize) -> bool {
+        others < if self.exception.is_some() { MAX_EXCEPTIONS_PER_SPAN } else { SpanLogs::MAX_PER_SPAN }
     }
 
     /// By span, and the most important first; of errors, that is the last one. Copies of a record have the same key.
@@ -121,6 +129,11 @@ impl SpanLog {
         let turn = if self.importance().0 >= ERROR { u64::MAX - self.time } else { self.time };
         (self.ids(), self.importance(), turn, &self.message)
     }
+}
+
+/// The place of a trace among those with equally important records. The last ones lose them first.
+fn turn_of(trace_id: u128) -> u64 {
+    mixed(trace_id as u64)
 }
 
 /// The severity of a level as logging libraries name it.
@@ -159,8 +172,9 @@ pub struct SpanLogs {
     /// The number of records that were ever added.
     added: u64,
     pub omitted: OmittedLogs,
-    /// Whether a span has lost all its records to the limit on memory, and an exception with them.
-    has_lost_exceptions: bool,
+    /// The first [turn](turn_of) of a trace in which a span has lost all its exceptions to the limit on memory. Any trace with a
+    /// later one may have lost some too.
+    first_loss: Option<u64>,
     /// The first malformed record: the number of inputs that had begun, and its position with the reason.
     pub first_malformed: Option<(usize, String)>,
 }
@@ -173,7 +187,7 @@ pub(super) struct LogsMark {
 }
 
 impl SpanLogs {
-    /// Records that are kept for one span.
+    /// Records that are kept for one span, unless they have exceptions.
     #[doc(hidden)]
     pub const MAX_PER_SPAN: usize = 10;
     /// Bytes that are kept of all records.
@@ -223,7 +237,7 @@ impl SpanLogs {
         self.omitted.malformed += other.omitted.malformed;
         self.omitted.duplicates += other.omitted.duplicates;
         self.omitted.above_limits += other.omitted.above_limits;
-        self.has_lost_exceptions |= other.has_lost_exceptions;
+        self.first_loss = self.first_loss.into_iter().chain(other.first_loss).min();
         if let (None, Some((theirs, reason))) = (&self.first_malformed, &other.first_malformed) {
             self.first_malformed = Some((inputs + theirs, reason.clone()));
         }
@@ -256,13 +270,14 @@ impl SpanLogs {
         });
         self.omitted.duplicates += (before - self.records.len()) as u64;
         let spans = self.records.chunk_by(|a, b| a.ids() == b.ids());
-        let mut keep: Vec<bool> = spans.flat_map(|span| (0..span.len()).map(|at| at < Self::MAX_PER_SPAN)).collect();
+        let mut keep: Vec<bool> =
+            spans.flat_map(|span| span.iter().enumerate()).map(|(at, record)| record.fits_after(at)).collect();
         let mut ranked: Vec<usize> = (0..keep.len()).filter(|at| keep[*at]).collect();
         if ranked.iter().map(|at| self.records[*at].size()).sum::<usize>() > Self::MAX_BYTES {
             for exception in self.records.iter_mut().filter_map(|record| record.exception.as_mut()) {
                 exception.has_lost_stack |= exception.stack.take().is_some();
             }
-            ranked.order_by_number(|at| (self.records[*at].importance(), mixed(self.records[*at].trace_id as u64)));
+            ranked.order_by_number(|at| (self.records[*at].importance(), turn_of(self.records[*at].trace_id)));
             let mut bytes = 0;
             for at in ranked {
                 bytes += self.records[at].size();
@@ -279,7 +294,9 @@ impl SpanLogs {
                 self.records[first].omitted = self.records[first].omitted.saturating_add(omitted);
             }
             self.omitted.above_limits += u64::from(!is_kept);
-            self.has_lost_exceptions |= !keep[first] && self.records[at].exception.is_some();
+            if !keep[first] && self.records[at].exception.is_some() {
+                self.first_loss = self.first_loss.into_iter().chain([turn_of(self.records[at].trace_id)]).min();
+            }
         }
         let mut keep = keep.into_iter();
         self.records.retain(|_| keep.next() == Some(true));
@@ -300,7 +317,7 @@ impl SpanStore {
         logs.kept();
         let by_span = self.spans_of(&logs.records);
         let mut joined = BTreeMap::new();
-        if by_span.is_empty() && !logs.has_lost_exceptions {
+        if by_span.is_empty() && logs.first_loss.is_none() {
             return joined;
         }
         let records = || by_span.values().copied().flatten();
@@ -336,7 +353,7 @@ impl SpanStore {
                     counts[1] = counts[1].saturating_add(record.omitted);
                 }
             }
-            if logs.has_lost_exceptions && !by_span.contains_key(&at) && self.span(at).status() == StatusCode::Error {
+            if logs.first_loss.is_some_and(|first| turn_of(self.span(at).trace_id()) >= first) {
                 let counts = dropped.entry(at as u32).or_default();
                 counts[1] = counts[1].max(1);
             }

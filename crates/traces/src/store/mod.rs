@@ -13,11 +13,13 @@ mod builder;
 pub(crate) mod chunks;
 pub(crate) mod classes;
 mod compact;
+mod cut_values;
 mod duplicates;
 mod encoded;
 mod excerpt;
 pub mod frames;
 mod identity;
+mod jaeger_warnings;
 mod lists;
 mod logs;
 mod order;
@@ -43,6 +45,8 @@ pub use builder::Outlet;
 pub use builder::{NewEvent, NewLink, NewResource, NewScope, NewSpan, StoreBuilder, StoreMark};
 #[doc(hidden)]
 pub use compact::{Slice, Slicer};
+#[doc(hidden)]
+pub use cut_values::before_cut;
 #[doc(hidden)]
 pub use excerpt::{attribute_keys, trace_key};
 #[doc(hidden)]

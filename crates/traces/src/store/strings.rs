@@ -220,6 +220,11 @@ impl StringIndex {
         self.find(strings, hash, text.as_bytes()).unwrap_or_else(|| self.insert(strings, hash, text))
     }
 
+    /// The symbol of a text that was interned.
+    pub(super) fn known(&self, strings: &Strings, text: &str) -> Option<Sym> {
+        self.find(strings, hash_text(text.as_bytes()), text.as_bytes())
+    }
+
     /// Interns a text that may not be UTF-8; then the result is `None`. Only the first of equal texts is validated.
     pub(super) fn intern_bytes(&mut self, strings: &mut Strings, text: &[u8]) -> Option<Sym> {
         let hash = hash_text(text);

@@ -7,7 +7,7 @@ mod event;
 mod spans;
 mod timeline;
 
-use crate::stream::at::At;
+use crate::stream::at::{At, BOM};
 use crate::stream::window::MAX_SEARCH_BYTES;
 use crate::syntax::records::{self, Notation, Records};
 use crate::syntax::strings::Strings;
@@ -58,10 +58,40 @@ fn head_with_list(source: &mut Source) -> io::Result<Vec<u8>> {
     Ok(head)
 }
 
+/// Reads the documents of a file, each as if it were a file of its own.
 pub(crate) fn read(source: &mut Source, into: &mut Reading) -> io::Result<()> {
-    let head = head_with_list(source)?;
-    let origin = ORIGIN.captures(&head).and_then(|found| str::from_utf8(found.get(1)?.as_bytes()).ok()?.parse().ok());
-    let list = LIST.find(&head).map(|found| found.end() - 1);
+    loop {
+        read_document(source, into)?;
+        if !pass_separators(source)? {
+            return Ok(());
+        }
+    }
+}
+
+/// Passes what may stand between documents, also in a list of them. Returns whether anything follows.
+fn pass_separators(source: &mut Source) -> io::Result<bool> {
+    loop {
+        let head = source.peek(256)?;
+        let separators = head.iter().take_while(|byte| byte.is_ascii_whitespace() || b",]\0".contains(byte)).count();
+        let length = if head.starts_with(BOM) { BOM.len() } else { separators };
+        if length == 0 {
+            return Ok(!head.is_empty());
+        }
+        source.pass(length)?;
+    }
+}
+
+/// Where the list of an object begins; `None` if events come first, so that any such list is that of a later document.
+fn wrapped_list(head: &[u8]) -> Option<usize> {
+    let list = LIST.find(head)?.end() - 1;
+    let first = memchr::memchr(b'{', &head[..list]).unwrap_or(0);
+    let begins_with_event = Json::new(&head[first..list]).value().is_ok_and(|record| is_event(&record));
+    (!begins_with_event).then_some(list)
+}
+
+fn read_document(source: &mut Source, into: &mut Reading) -> io::Result<()> {
+    let (start, mut head) = (source.offset(), head_with_list(source)?);
+    let list = wrapped_list(&head);
     source.pass(list.unwrap_or(0))?;
 
     let nesting = source.options().limits.nesting;
@@ -83,8 +113,11 @@ pub(crate) fn read(source: &mut Source, into: &mut Reading) -> io::Result<()> {
             Some(json.position())
         })?;
     }
-    io::copy(source, &mut io::sink())?;
+    records.leave_wrapper()?;
 
+    head.truncate(usize::try_from(source.offset() - start).unwrap_or(usize::MAX));
+    let origin = ORIGIN.captures(&head).and_then(|found| str::from_utf8(found.get(1)?.as_bytes()).ok()?.parse().ok());
+    into.ignored.metrics += timeline.pair_boundaries();
     spans::store(&timeline, origin, into);
     Ok(())
 }

@@ -65,10 +65,29 @@ impl Item {
 
 /// Why an event adds nothing to the timeline.
 pub(super) enum Unusable {
-    /// A counter, a sample or an object; or the end of a slice whose beginning is older than the buffer of the profiler.
+    /// A counter, a sample or an object.
     OtherKind,
     NoPhase,
     NoTime(&'static str),
+}
+
+/// An event that begins or ends a slice.
+struct Boundary {
+    track: usize,
+    time: i64,
+    side: Side,
+}
+
+enum Side {
+    /// The index of the item.
+    Begin(usize),
+    End(Ending),
+}
+
+struct Ending {
+    name: Value,
+    is_asynchronous: bool,
+    arguments: Value,
 }
 
 #[derive(Default)]
@@ -76,8 +95,8 @@ pub(super) struct Timeline {
     pub(super) items: Vec<Item>,
     pub(super) tracks: Vec<Track>,
     track_numbers: HashMap<Track, usize>,
-    /// By track, the slices that have begun.
-    open: HashMap<usize, Vec<usize>>,
+    /// They wait until all events are read, since the format allows any order.
+    boundaries: Vec<Boundary>,
     /// Of processes and of threads.
     pub(super) names: HashMap<Track, Value>,
 }
@@ -110,10 +129,13 @@ impl Timeline {
         let slice = |end: Option<i64>| ItemKind::Slice { end, last_arguments: Value::Nil };
         let flow = |step: FlowStep| ItemKind::Flow { identity: event.identity(), step };
         let kind = match phase {
-            "E" => return self.end_slice(track, None, start, event.arguments),
-            "e" | "F" => return self.end_slice(track, Some(&event.name), start, event.arguments),
+            "E" | "e" | "F" => {
+                let ending = Ending { name: event.name, is_asynchronous: phase != "E", arguments: event.arguments };
+                self.boundaries.push(Boundary { track, time: start, side: Side::End(ending) });
+                return Ok(());
+            }
             "B" | "b" | "S" => {
-                self.open.entry(track).or_default().push(self.items.len());
+                self.boundaries.push(Boundary { track, time: start, side: Side::Begin(self.items.len()) });
                 slice(None)
             }
             "X" if let Some(duration) = &event.duration => {
@@ -149,14 +171,40 @@ impl Timeline {
         })
     }
 
-    /// Ends the innermost open slice of a track, or the innermost one with this name.
-    fn end_slice(&mut self, track: usize, name: Option<&Value>, time: i64, arguments: Value) -> Result<(), Unusable> {
-        let open = self.open.entry(track).or_default();
-        let has_name = |slice: &usize| name.is_none_or(|name| text(&self.items[*slice].name) == text(name));
-        let slice = open.remove(open.iter().rposition(has_name).ok_or(Unusable::OtherKind)?);
+    /// Gives slices their ends, in the order of time. Returns the number of ends without a slice: its beginning is older than the
+    /// buffer of the profiler.
+    pub(super) fn pair_boundaries(&mut self) -> u64 {
+        let mut boundaries = std::mem::take(&mut self.boundaries);
+        boundaries.order_by_number(|boundary| boundary.time);
 
-        self.items[slice].kind = ItemKind::Slice { end: Some(time), last_arguments: arguments };
-        Ok(())
+        let mut open = vec![Vec::new(); self.tracks.len()];
+        let mut unpaired = 0;
+        for Boundary { track, time, side } in boundaries {
+            match side {
+                Side::Begin(slice) => open[track].push(slice),
+                Side::End(ending) => match self.ended_by(&ending, time, &open[track]) {
+                    Some(at) => {
+                        let slice = open[track].remove(at);
+                        self.items[slice].kind = ItemKind::Slice { end: Some(time), last_arguments: ending.arguments };
+                    }
+                    None => unpaired += 1,
+                },
+            }
+        }
+        unpaired
+    }
+
+    /// The position of the open slice that an event ends: the innermost one, or among asynchronous ones that of its name.
+    fn ended_by(&self, ending: &Ending, time: i64, open: &[usize]) -> Option<usize> {
+        let has_name = |slice: &usize| text(&self.items[*slice].name) == text(&ending.name);
+        if ending.is_asynchronous {
+            return open.iter().rposition(has_name);
+        }
+
+        // The next slice may begin at this very time, and be listed first. Then only the name tells them apart.
+        let earlier = open.iter().rposition(|slice| self.items[*slice].start < time).unwrap_or(0);
+        let named = open[earlier..].iter().rposition(has_name);
+        named.map(|at| earlier + at).or(open.len().checked_sub(1))
     }
 
     pub(super) fn nesting(&self) -> Nesting {

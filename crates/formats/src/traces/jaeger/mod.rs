@@ -8,6 +8,7 @@ mod write;
 
 use super::named_ids;
 use super::otlp::json_decode::{EventFields, LinkFields, ResourceFields, ScopeFields, Sink, SpanFields, StatusFields};
+use super::response_errors::reported_errors;
 use super::scalars::{base64, padded, text};
 use super::streamed::{Level, each, stream};
 use super::streamed_input::Input;
@@ -149,6 +150,11 @@ impl<'de> Visitor<'de> for Fields<'_, '_> {
         while let Some(field) = map.next_key::<String>()? {
             match &*field {
                 "data" if self.outermost => map.next_value_seed(each::<Trace>(self.sink))?,
+                "errors" if self.outermost => {
+                    for reason in reported_errors(&map.next_value()?) {
+                        self.sink.into.skipped.push("the list of errors", reason);
+                    }
+                }
                 "spans" => map.next_value_seed(Spans { sink: self.sink, of: &mut self.seen.spans })?,
                 "processes" => self.seen.processes = map.next_value_seed(Processes(self.sink))?,
                 _ => {

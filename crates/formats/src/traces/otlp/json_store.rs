@@ -133,7 +133,10 @@ impl Visitor for StoreVisitor<'_> {
             }
             (Signal::Traces, Owner::Resource) => {
                 let resource = self.resource(group, place);
-                self.into.spans.set_resource(spans, resource);
+                self.into.spans.set_resource(spans.clone(), resource);
+                if group.is_from_tempo {
+                    self.into.spans.mark_cut_values(spans);
+                }
                 if self.drains {
                     self.into.spans.drain_if_full();
                 }

@@ -14,6 +14,7 @@ use super::json_decode::{OTLP_LISTS, Place, damage};
 use crate::stream::at::BOM;
 use crate::stream::lines::is_comment;
 use crate::syntax::json_stream::{JsonStream, starts_document};
+use crate::traces::response_errors::reported_errors;
 use serde_json::Result;
 use std::borrow::Cow;
 
@@ -71,8 +72,12 @@ enum Field {
     Owner(Owner),
     SchemaUrl,
     Batches,
+    /// The wrapper of Tempo's API v2.
+    Trace,
     Wrapper,
     Status,
+    PruneStatus,
+    Errors,
     Unknown,
 }
 
@@ -95,8 +100,11 @@ impl Field {
             b"scope" | b"instrumentationLibrary" | b"instrumentation_library" => Self::Owner(Owner::Scope),
             b"schemaUrl" | b"schema_url" => Self::SchemaUrl,
             b"batches" => Self::Batches,
-            b"trace" | b"traces" | b"result" | b"data" => Self::Wrapper,
+            b"trace" => Self::Trace,
+            b"traces" | b"result" | b"data" => Self::Wrapper,
             b"status" => Self::Status,
+            b"pruneStatus" | b"prune_status" => Self::PruneStatus,
+            b"error" | b"errors" => Self::Errors,
             _ => Self::Unknown,
         }
     }
@@ -112,9 +120,9 @@ impl Envelope {
 
         match fields().next() {
             // Tempo's `metrics` are statistics of the query, and may precede the trace.
-            Some(Field::Batches | Field::Wrapper | Field::Items(Signal::Metrics)) if has_scopes(Signal::Traces) => {
-                Self::Wrapped
-            }
+            Some(
+                Field::Batches | Field::Trace | Field::Wrapper | Field::Items(Signal::Metrics) | Field::PruneStatus,
+            ) if has_scopes(Signal::Traces) => Self::Wrapped,
             Some(Field::Owner(Owner::Resource) | Field::Scopes(_) | Field::SchemaUrl)
                 if (has_scopes(Signal::Traces) || has_scopes(Signal::Logs))
                     && !fields().any(|field| matches!(field, Field::Resources(Signal::Traces | Signal::Logs))) =>
@@ -144,6 +152,8 @@ pub(super) struct Group<'t> {
     pub(super) schema_url: Cow<'t, [u8]>,
     /// The number of items that the visitor had stored before the group.
     pub(super) first: usize,
+    /// Whether it is in a response of Tempo, which cuts long values.
+    pub(super) is_from_tempo: bool,
 }
 
 /// A span, a metric or a log record.
@@ -237,12 +247,13 @@ struct Walker<'w, 't, V> {
     envelope: Envelope,
     visitor: &'w mut V,
     place: Place,
+    is_from_tempo: bool,
 }
 
 impl<'w, 't, V: Visitor> Walker<'w, 't, V> {
     fn new(json: &'w mut JsonStream<'t>, envelope: Envelope, visitor: &'w mut V) -> Self {
         let place = Place { offset: json.offset(), line: json.line(), indices: [0; 3], lists: &[], row: None };
-        Self { json, envelope, visitor, place }
+        Self { json, envelope, visitor, place, is_from_tempo: false }
     }
 
     /// A document, a wrapper or a list of them, inside of `depth` others.
@@ -280,15 +291,28 @@ impl<'w, 't, V: Visitor> Walker<'w, 't, V> {
                 }
                 Field::Batches if is_wrapped => {
                     has_list = true;
+                    self.is_from_tempo = true;
                     self.groups(Signal::Traces, Owner::Resource)?;
                 }
-                Field::Wrapper if is_wrapped => {
+                Field::Trace | Field::Wrapper if is_wrapped => {
                     has_list = true;
+                    self.is_from_tempo |= matches!(field, Field::Trace);
                     self.document(depth + 1)?;
                 }
                 Field::Status if is_wrapped => {
                     if self.value()?.eq_ignore_ascii_case(b"\"partial\"") {
                         self.report(&[], "Tempo returned only a part of the trace".to_owned());
+                    }
+                }
+                Field::PruneStatus if is_wrapped => {
+                    if !matches!(&*self.value()?, b"\"NOT_PRUNED\"" | b"0" | b"null") {
+                        self.report(&[], "Tempo returned a trace whose spans were pruned".to_owned());
+                    }
+                }
+                Field::Errors if is_wrapped => {
+                    let errors = serde_json::from_slice(&self.value()?)?;
+                    for reason in reported_errors(&errors) {
+                        self.report(&[], reason);
                     }
                 }
                 _ => {
@@ -312,7 +336,14 @@ impl<'w, 't, V: Visitor> Walker<'w, 't, V> {
 
     fn group(&mut self, signal: Signal, owner: Owner) -> Result<()> {
         let first = self.visitor.stored();
-        let mut group = Group { signal, owner, text: Cow::Borrowed(b"{}"), schema_url: Cow::Borrowed(b"\"\""), first };
+        let mut group = Group {
+            signal,
+            owner,
+            text: Cow::Borrowed(b"{}"),
+            schema_url: Cow::Borrowed(b"\"\""),
+            first,
+            is_from_tempo: self.is_from_tempo,
+        };
         let result = self.group_fields(&mut group);
 
         self.place.lists = &signal.lists()[..owner as usize + 1];
