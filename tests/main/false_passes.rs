@@ -379,8 +379,8 @@ fn hidden_spans() -> Vec<Case> {
             "an attribute by its old name",
             "[[expect]]\nthat = 'none(attribute(\"http.method\") == \"GET\")'\n",
             lines(&[&tagged]),
-            2,
-            "did you mean `http.request.method`?",
+            1,
+            "expected none",
         ),
         traces("a status that is replaced", ERRORS, lines(&[&twice]), 3, "a repeated field"),
         (

@@ -234,6 +234,16 @@ fn spans_of_our_own_servers() {
 }
 
 #[test]
+fn whole_requests_and_spans_that_stand_for_several() {
+    run("requests");
+}
+
+#[test]
+fn what_backends_and_cut_files_leave_out() {
+    run("pipelines");
+}
+
+#[test]
 fn open_questions() {
     run("doubts");
 }
@@ -246,4 +256,9 @@ fn spellings_and_encodings_of_files() {
 #[test]
 fn credentials_and_files_that_outputs_would_replace() {
     run("leaks");
+}
+
+#[test]
+fn versions_of_the_conventions() {
+    run("versions");
 }

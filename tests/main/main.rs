@@ -102,6 +102,7 @@ mod tracers;
 mod units;
 mod unmerged_ids;
 mod vector_clocks;
+mod versions;
 mod whole_path;
 mod why;
 

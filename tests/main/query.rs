@@ -175,7 +175,7 @@ fn mistakes_and_empty_results_have_their_exit_codes() {
         (&["--where", "duration > 1h", "--report", "csv"], 4, "no span matches"),
         (&["--since", "2030-01-01"], 4, "0 of 1 span"),
         (&["--where", "attribute('tenant') == 'a'"], 4, "warning: --where: no span has the attribute `tenant`"),
-        (&["--by", "http.method"], 0, "did you mean `http.request.method`?"),
+        (&["--by", "exact:http.method"], 0, "no span has the attribute `exact:http.method`"),
         (&["--by", "servce"], 0, "did you mean `service`?"),
         (&["--by", "service,"], 2, "--by: expected service"),
         (&["--by", "attribute(a)"], 2, "expected a key in quotes"),

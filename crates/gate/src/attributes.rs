@@ -5,8 +5,8 @@ use super::subject::{Observed, arguments, selection};
 use super::tally::{Count, Examples, Numbers};
 use crate::calls::Sampling;
 use crate::conditions::syntax::{Node, NodeKind, SyntaxError};
-use crate::conditions::{AttributeNumbers, Condition, Names, attribute, is_usage, number_in};
-use crate::store::{Any, StoredSpan};
+use crate::conditions::{AttributeNumbers, Condition, Names, is_usage};
+use crate::store::StoredSpan;
 
 /// The first argument is the key; the others select spans. A span that is missing or lacks data may have any number.
 pub(super) fn gather(
@@ -20,21 +20,23 @@ pub(super) fn gather(
         return Err((call.at, format!("expected the attribute's key, as in {name}(\"gen_ai.usage.input_tokens\")")));
     };
     let selected = selection(call, others, names)?;
-    let Some(key) = names.attribute(text, *at)? else { return Ok(Numbers::default()) };
+    let Some(attribute) = names.attribute(text, *at)? else { return Ok(Numbers::default()) };
     let spans = || store.iter().filter(|span| selected.meets(store, *span));
-    let numbers = AttributeNumbers::new(store, &Sampling::new(store), key, spans());
+    let numbers = AttributeNumbers::new(store, &Sampling::new(store), &attribute, spans());
     let ascending: Vec<(f64, f64)> = numbers.weighted().collect();
-    let is_unreadable = |span: &StoredSpan<'_>| {
-        attribute(store, *span, key)
-            .is_some_and(|value| !matches!(value, Any::Empty) && number_in(store, value).is_none())
-    };
+    let is_unreadable =
+        |span: &StoredSpan<'_>| attribute.value(*span).is_some_and(|value| value.is_other_than_number(store));
     let unreadable = spans().filter(is_unreadable).count();
     // Totals such as tokens are set when the span ends.
     let unfinished = store.iter().filter(|span| {
-        span.end() == 0 && attribute(store, *span, key).is_none() && selected.answer(store, *span) != Some(false)
+        span.end() == 0 && attribute.is_in(*span) == Some(false) && selected.answer(store, *span) != Some(false)
     });
     let unfinished = subject.count_open(unfinished);
-    let unseen = unreadable + unfinished + subject.unseen(&Condition::All(vec![selected, Condition::Has(key)]));
+    // Accepting incomplete traces does not accept a number under a name that may mean something else.
+    let doubtful =
+        if subject.counts_gaps() { 0 } else { spans().filter(|span| attribute.is_in(*span).is_none()).count() };
+    let unseen =
+        unreadable + unfinished + doubtful + subject.unseen(&Condition::All(vec![selected, Condition::Has(attribute)]));
     let sum = if is_usage(text) { numbers.sum_of_usage(store, subject.family) } else { numbers.sum() };
     let sum = sum.and_then(|sum| sum.as_f64());
     let sum = sum.unwrap_or_else(|| ascending.iter().map(|(number, _)| number).sum());

@@ -8,10 +8,12 @@ use super::requests::serving_trees;
 use super::seen::Seen;
 use super::subject::{Observed, arguments};
 use super::tally::Count;
-use crate::calls::Sampling;
 use crate::calls::undecided::Undecided;
+use crate::calls::{Sampling, TreeOrigin};
 use crate::conditions::syntax::{Node, NodeKind, SyntaxError};
-use crate::conditions::{Names, concerns_outcome, concerns_relatives, condition};
+use crate::conditions::{
+    Names, concerns_outcome, concerns_relatives, concerns_versions, condition, doubt_about_versions,
+};
 use crate::store::SpanKind;
 use std::collections::BTreeMap;
 
@@ -33,6 +35,9 @@ pub(super) struct Facts {
     pub has_requests: bool,
     pub max_weight: f64,
     pub has_messages: bool,
+    pub has_summaries: bool,
+    /// Whether a job, or a part of a trace with several requests, may belong to any request.
+    pub has_stray_jobs: bool,
     has_links: bool,
     has_strays: bool,
     has_batches: bool,
@@ -42,7 +47,11 @@ pub(super) struct Facts {
 impl Facts {
     /// Whether strays may belong to other requests. Without links, a missing span can't have been the job of another trace.
     pub(super) fn counts_strays(&self) -> bool {
-        self.has_strays && self.has_links
+        self.has_stray_jobs || self.has_strays && self.has_links
+    }
+
+    pub(super) fn doubt_about_summaries(&self) -> Option<&'static str> {
+        self.has_summaries.then_some("a summary has replaced several spans, and lacks their times and attributes")
     }
 
     /// Why the request of some job is not known, if so.
@@ -66,6 +75,8 @@ pub(super) struct Leaf {
     pub missing: Option<usize>,
     /// The spans that matter and whose outcome is undecided.
     pub unsure: (Undecided, Count),
+    /// Why a condition has no answer for a span that follows another version of the conventions, if so.
+    pub other_version: Option<String>,
     /// The spans for which a condition on relatives has no answer.
     pub unrelated: Count,
     /// If incomplete traces are accepted although that may fake an answer: the same without accepting them.
@@ -89,6 +100,9 @@ impl Evidence {
             has_requests: serving_trees(subject).contains(&true),
             max_weight: sampling.max_weight(),
             has_messages: store.classes().select(store, |span| span.kind() == SpanKind::Producer).next().is_some(),
+            has_summaries: subject.counts_gaps() && !subject.summaries().is_empty(),
+            has_stray_jobs: subject.counts_gaps()
+                && trees.iter().any(|tree| tree.is_stray && tree.origin == TreeOrigin::Messages),
             has_links: subject.family.continuations(store).is_some(),
             has_strays: subject.counts_gaps() && trees.iter().any(|tree| tree.is_stray),
             has_batches: trees.iter().any(|tree| tree.is_batch()),
@@ -112,7 +126,9 @@ impl Evidence {
         // A rule by key never takes an undecided condition for false.
         if subject.missing.is_none()
             && !matches!(leaf.shown, Shown::Keyed(_))
-            && (arguments(call).iter().any(concerns_relatives) || concerns_outcome(call))
+            && (arguments(call).iter().any(concerns_relatives)
+                || concerns_outcome(call)
+                || concerns_versions(call, subject.store))
         {
             leaf.strict = Some(Box::new(Leaf::of(node, call, &Observed { missing: Some(0), ..*subject }, names)?));
         }
@@ -129,6 +145,8 @@ impl Evidence {
         ours.has_undecided |= theirs.has_undecided;
         ours.has_requests |= theirs.has_requests;
         ours.has_messages |= theirs.has_messages;
+        ours.has_summaries |= theirs.has_summaries;
+        ours.has_stray_jobs |= theirs.has_stray_jobs;
         ours.has_links |= theirs.has_links;
         ours.has_strays |= theirs.has_strays;
         ours.has_batches |= theirs.has_batches;
@@ -171,6 +189,7 @@ impl Leaf {
             shown,
             missing: subject.missing,
             unsure: (Undecided::among(store, unsure.iter().copied()), Count::of(store, &unsure, 0, 0)),
+            other_version: doubt_about_versions(arguments(call), names)?,
             unrelated: Count::of(store, &unrelated, 0, 0),
             strict: None,
         })
@@ -186,6 +205,7 @@ impl Leaf {
         self.missing = self.missing.zip(other.missing).map(|(ours, theirs)| ours + theirs);
         self.unsure.0.merge(other.unsure.0);
         self.unsure.1.merge(other.unsure.1);
+        self.other_version = self.other_version.take().or(other.other_version);
         self.unrelated.merge(other.unrelated);
         if let Some((ours, theirs)) = self.strict.as_mut().zip(other.strict) {
             ours.merge(*theirs);

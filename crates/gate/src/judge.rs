@@ -13,9 +13,10 @@ use super::metrics::{self, Measured, Results};
 pub use super::subject::{Evaluation, Observed};
 use super::subject::{arguments, name_of};
 use super::tally::EXEMPLARS;
+use crate::calls::undecided::is_outcome_key;
 use crate::conditions::syntax::{self, Node, NodeKind, Operator};
-use crate::conditions::{absent_attributes, concerns_outcome, concerns_relatives, keys_in, other_names};
-use crate::outcome::{Answer, FailingValue, SpanRef};
+use crate::conditions::{absent_attributes, concerns_outcome, concerns_relatives, event_keys_in, keys_in};
+use crate::outcome::{Answer, Completeness, FailingValue, SpanRef};
 use crate::store::SpanStore;
 use crate::units::counted;
 
@@ -32,10 +33,23 @@ impl Expression {
         absent_attributes(&self.0, store)
     }
 
-    /// A sentence for each attribute that its conditions name, and that spans also have under another name.
+    /// Whether its verdict depends on which spans have failed.
     #[doc(hidden)]
-    pub fn other_names(&self, store: &SpanStore) -> Vec<String> {
-        other_names(&keys_in(&self.0), store)
+    pub fn reads_outcomes(&self) -> bool {
+        any_leaf(&self.0, |leaf| {
+            let name = name_of(leaf);
+            // Of the rules by key, only what has succeeded counts.
+            let is_keyed = KeyedRule::parse(leaf).is_ok_and(|rule| rule.is_some());
+            is_keyed || name.contains("error") || matches!(name, "findings" | "violations") || reads_failure(leaf)
+        })
+    }
+
+    /// Whether it only asks which span is the parent of which.
+    #[doc(hidden)]
+    pub fn reads_only_parents(&self) -> bool {
+        !any_leaf(&self.0, |leaf| {
+            !matches!(name_of(leaf), "unbroken" | "orphans.rate" | "orphans.count") || !arguments(leaf).is_empty()
+        })
     }
 
     #[doc(hidden)]
@@ -131,8 +145,22 @@ fn rests_on_absence(node: &Node) -> bool {
     }
 }
 
+/// Whether a condition asks for the outcome of a span, or for something that only a failed span has.
+fn reads_failure(node: &Node) -> bool {
+    concerns_outcome(node) || !event_keys_in(node).is_empty() || keys_in(node).into_iter().any(is_outcome_key)
+}
+
 fn asks_for_relatives(condition: &Node) -> bool {
     any_leaf(condition, |leaf| matches!(name_of(leaf), "parent" | "ancestor" | "child" | "descendant"))
+}
+
+/// Whether a condition, or one inside it, has this name.
+fn mentions(condition: &Node, name: &str) -> bool {
+    match &condition.kind {
+        NodeKind::Or(parts) | NodeKind::And(parts) => parts.iter().any(|part| mentions(part, name)),
+        NodeKind::Not(inner) => mentions(inner, name),
+        _ => name_of(condition) == name || arguments(condition).iter().any(|inner| mentions(inner, name)),
+    }
 }
 
 fn is_trace_duration(leaf: &Node) -> bool {
@@ -221,8 +249,24 @@ impl Judge<'_> {
     fn unless_faked(&self, node: &Node, call: &Node, pass: Answer) -> Result<Evaluation, SyntaxError> {
         let leaf = &self.evidence.leaves[&call.at];
         let judged = self.leaf((node, call), leaf, pass)?;
+
+        // A stray may be below any span, also in another partition.
+        let asks_for_descendants = |condition: &Node| mentions(condition, "descendant");
+        if self.evidence.facts.has_stray_jobs && arguments(call).iter().any(asks_for_descendants) {
+            let detail =
+                format!("{}; but a job has lost the link to its message, and may be below any span", judged.detail);
+            return Ok(Evaluation { answer: Answer::Unknown, detail, ..judged });
+        }
+
+        // A trace that was cut does not show what it has lost. `unbroken` is about the recording itself.
+        let is_absence = judged.answer == Answer::Violated && rests_on_absence(node) && name_of(call) != "unbroken";
+        if is_absence && self.results.completeness == Completeness::Partial && judged.answer != pass {
+            return Ok(self.unless_partial(judged, true, pass));
+        }
+
         let may_be_faked = arguments(call).iter().any(concerns_relatives) && judged.answer != pass
-            || concerns_outcome(call) && self.evidence.facts.has_undecided;
+            || concerns_outcome(call) && self.evidence.facts.has_undecided
+            || leaf.other_version.is_some();
         leaf.strict.as_ref().filter(|_| may_be_faked).map_or(Ok(judged), |strict| self.leaf((node, call), strict, pass))
     }
 
@@ -240,7 +284,7 @@ impl Judge<'_> {
         let (facts, has_missing) = (&self.evidence.facts, leaf.missing > Some(0));
         match (&leaf.shown, limit_of(node)?) {
             (Shown::Metric(seen), Some(limit)) => {
-                let lacks_spans = has_missing || leaf.missing.is_some() && facts.has_open_spans;
+                let lacks_spans = has_missing || facts.has_summaries || leaf.missing.is_some() && facts.has_open_spans;
                 let measured = metrics::measured((&limit.metric, call), seen, (facts, lacks_spans), self.results)?;
                 let is_too_low = limit.metric.ends_with(".count")
                     && measured.value.is_some_and(|count| limit.may_change_above(count));
@@ -250,7 +294,8 @@ impl Judge<'_> {
                 let (judged, is_certain) = claim.judged(call, has_missing, facts.counts_strays());
                 // One missing span may be all that a request lacks, so a failure must be certain too.
                 let doubted = if matches!(name_of(call), "before" | "requires") { judged.answer } else { pass };
-                let judged = unless_uncertain((judged, is_certain), doubted, (call, leaf), facts.doubt_about_jobs());
+                let doubt = facts.doubt_about_jobs().or_else(|| facts.doubt_about_summaries());
+                let judged = unless_uncertain((judged, is_certain), doubted, (call, leaf), doubt);
                 let is_unbroken = name_of(call) == "unbroken" && claim.only_lacks_spans();
                 if let Some(death) = self.results.death.filter(|_| is_unbroken) {
                     let detail = format!("{}; but a server that dies loses spans: {death}", judged.detail);
@@ -286,7 +331,7 @@ fn unless_uncertain(
     doubt: Option<&str>,
 ) -> Evaluation {
     if (!is_certain || judged.answer == Answer::Empty)
-        && let Some(reason) = leaf.unsure.0.describe()
+        && let Some(reason) = leaf.unsure.0.describe().or_else(|| leaf.other_version.clone())
     {
         let detail = format!("{}; {reason}", judged.detail);
         return Evaluation::new(Answer::Unknown, detail, leaf.unsure.1.examples.spans());
@@ -298,7 +343,10 @@ fn unless_uncertain(
     let reason = match (leaf.unrelated.found, leaf.missing.unwrap_or(0)) {
         (spans @ 1.., _) => {
             let spans = counted(spans as u64, "span");
-            format!("can't tell for {spans}, because spans of the same trace are missing or incomplete")
+            match doubt {
+                Some(doubt) if leaf.missing == Some(0) => format!("can't tell for {spans}, because {doubt}"),
+                _ => format!("can't tell for {spans}, because spans of the same trace are missing or incomplete"),
+            }
         }
         _ if !is_unknown => return judged,
         (_, 0) => doubt.unwrap_or("spans that have not ended or lack attributes could change this").to_owned(),
@@ -353,7 +401,8 @@ fn threshold(
             unit.show(low)
         ))
     });
-    let judged = unless_uncertain((judged, is_certain((low, high))), doubted, (call, leaf), doubt.as_deref());
+    let doubt = doubt.as_deref().or_else(|| facts.doubt_about_summaries());
+    let judged = unless_uncertain((judged, is_certain((low, high))), doubted, (call, leaf), doubt);
 
     let Some(other) = if_mistaken.filter(|other| judged.answer == pass && !is_certain((low, other.max(high)))) else {
         return judged;

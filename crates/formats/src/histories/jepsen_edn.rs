@@ -39,6 +39,7 @@ pub(super) fn read_operations(
             }
             Found::Map(mut pairs) => {
                 super::selectors::take_commit_version(&mut pairs);
+                super::seeks::take_seek(&mut pairs);
                 key.iter().for_each(|paths| take_key(&mut pairs, paths.all(), &mut events.keyed));
                 let others = events.kept_fields(at, &pairs);
                 Fields::of(pairs).and_then(|fields| fields.event(at, others, &mut events.names))

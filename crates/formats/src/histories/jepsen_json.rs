@@ -50,6 +50,7 @@ fn read(source: &mut Source, into: &mut Reading) -> io::Result<()> {
 fn event(value: Value, at: At, key: &[String], events: &mut Events) -> Result<Option<super::events::Event>, String> {
     let Value::Map(pairs) = value else { return Err("expected an operation, a JSON object".into()) };
     let mut pairs = pairs.to_vec();
+    super::seeks::take_seek(&mut pairs);
     super::jepsen_edn::take_key(&mut pairs, key, &mut events.keyed);
     let fields = Fields::of(pairs.clone())?;
     if fields.process.as_ref().and_then(Value::as_str) == Some("nemesis") {

@@ -37,6 +37,7 @@ mod refusal;
 mod roles;
 pub(super) mod rule_roles;
 mod says;
+mod seeks;
 mod selectors;
 mod suspects;
 #[cfg(test)]

@@ -1,7 +1,7 @@
 //! What spans are grouped by, and the values that it has in them.
 
 use crate::conditions::syntax::{self, Node, NodeKind};
-use crate::conditions::{ExceptionField, attribute};
+use crate::conditions::{Attribute, AttributeValue, ExceptionField};
 use crate::store::{Any, SpanStore, StoredSpan, Sym};
 use crate::traces::otlp::json_write::Plain;
 use foldhash::{HashMap, HashMapExt};
@@ -16,7 +16,7 @@ pub enum SpanField {
     Operation,
     Kind,
     Status,
-    /// An attribute of the span, or else of its resource.
+    /// An attribute of the span, or else of its resource, under any of its names.
     Attribute(String),
     Exception(ExceptionField),
     /// The start of the span, rounded down to a multiple of `seconds`. It is named as it was written, such as `time(5m)`.
@@ -90,9 +90,10 @@ impl SpanField {
 
     /// Its values in these spans.
     pub(super) fn values(&self, store: &SpanStore, spans: &[u32]) -> FieldValues {
-        let key = match self {
-            Self::Attribute(key) => store.key(key),
-            Self::Exception(part) => store.key(part.key()),
+        let key = if let Self::Exception(part) = self { store.key(part.key()) } else { None };
+        let attribute = match self {
+            Self::Attribute(key) => Attribute::new(store, key),
+            Self::Exception(part) => Attribute::new(store, part.key()),
             _ => None,
         };
         let mut known: HashMap<Option<Cow<'_, str>>, u32> = HashMap::new();
@@ -105,7 +106,7 @@ impl SpanField {
                 codes.push(code);
                 continue;
             }
-            let (text, typed) = self.value(store, span, key).unzip();
+            let (text, typed) = self.value(store, span, key, attribute.as_ref()).unzip();
             let typed = typed.flatten();
             let code = *known.entry(text).or_insert_with_key(|text| {
                 distinct.push(text.as_deref().map_or(Value::Null, Value::from));
@@ -142,6 +143,7 @@ impl SpanField {
         store: &'a SpanStore,
         span: StoredSpan<'a>,
         key: Option<Sym>,
+        attribute: Option<&Attribute>,
     ) -> Option<(Cow<'a, str>, Option<Any>)> {
         let text = |text: &'a str| Some((Cow::Borrowed(text), None));
         let value = match self {
@@ -152,7 +154,10 @@ impl SpanField {
             Self::Exception(part) if let Some(text) = part.of(span, key?) => return Some((text, None)),
             Self::Exception(ExceptionField::Place) => return None,
             Self::Time { seconds, .. } => return Some((interval(span.start(), *seconds)?.into(), None)),
-            Self::Attribute(_) | Self::Exception(_) => attribute(store, span, key?)?,
+            Self::Attribute(_) | Self::Exception(_) => match attribute?.value(span)? {
+                AttributeValue::Recorded(value) => value,
+                converted => return Some((converted.text(store)?, None)),
+            },
         };
         let shown = match value {
             Any::Empty => return None,

@@ -3,6 +3,7 @@
 use super::field::{FieldValues, SpanField};
 use crate::calls::Failures;
 use crate::store::{SpanStore, StoredSpan};
+use causet_traces::semconv::EXACT;
 use polars::prelude::{Column, DataFrame, PolarsResult};
 use serde_json::Value;
 use std::borrow::Cow;
@@ -47,8 +48,11 @@ pub fn span_frame(store: &SpanStore, attributes: &[&str]) -> PolarsResult<DataFr
         Column::new("failed".into(), store.iter().map(|span| failures.has_failed(store, span)).collect::<Vec<_>>()),
     ]);
     let taken: Vec<&str> = columns.iter().map(|column| column.name().as_str()).collect();
-    let fields = attributes.iter().map(|key| SpanField::Attribute((*key).to_owned()));
-    let added: Vec<Column> = fields.map(|field| decoded(&field.column(&taken), &field.values(store, &spans))).collect();
+    let column = |key: &&str| {
+        let as_recorded = SpanField::Attribute(format!("{EXACT}{key}"));
+        decoded(&SpanField::Attribute((*key).to_owned()).column(&taken), &as_recorded.values(store, &spans))
+    };
+    let added: Vec<Column> = attributes.iter().map(column).collect();
     columns.extend(added);
     DataFrame::new(store.len(), columns)
 }

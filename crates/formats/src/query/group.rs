@@ -2,7 +2,7 @@
 
 use super::field::{FieldValues, SpanField, compare};
 use crate::calls::{Family, Sampling};
-use crate::conditions::{AttributeNumbers, is_usage, sum_of_numbers};
+use crate::conditions::{Attribute, AttributeNumbers, is_usage, sum_of_numbers};
 use crate::outcome::QueryRow;
 use crate::statistics::{Histogram, quantiles, weighted_quantile};
 use crate::store::{Lists, SpanStore};
@@ -182,7 +182,7 @@ impl Groups {
     pub fn add(&mut self, store: &SpanStore, spans: &[u32], exact_durations: usize) {
         let fields: Vec<FieldValues> = self.by.par_iter().map(|(field, _)| field.values(store, spans)).collect();
         let sampling = Sampling::new(store);
-        let keys: Vec<_> = self.measures.iter().map(|measure| store.key(measure.key())).collect();
+        let keys: Vec<_> = self.measures.iter().map(|measure| Attribute::new(store, measure.key())).collect();
         let family = self.measures.iter().any(AttributeMeasure::sums_usage).then(|| Family::new(store));
         let summarize = |members: &[u32]| {
             let each = || members.iter().map(|member| store.span(spans[*member as usize] as usize));
@@ -194,7 +194,7 @@ impl Groups {
                 }
             }
             for (measure, key) in self.measures.iter().zip(&keys) {
-                let numbers = key.map(|key| AttributeNumbers::new(store, &sampling, key, each()));
+                let numbers = key.as_ref().map(|key| AttributeNumbers::new(store, &sampling, key, each()));
                 let measured = numbers.map(|numbers| measure.measure(&numbers, store, family.as_ref()));
                 group.measured.push(measured.unwrap_or_default());
             }

@@ -6,12 +6,13 @@ use crate::calls::Family;
 use crate::causal::before::{ClockEvidence, Moment, SpanTimes};
 use crate::causal::lags::LagEvidence;
 use crate::conditions::syntax::{Node, NodeKind, SyntaxError};
-use crate::conditions::{Condition, Names, attribute, condition};
+use crate::conditions::{Attribute, Condition, Names, condition};
 use crate::formats::json_value;
 use crate::matches::Matches;
-use crate::store::{Any, SpanKind, SpanStore, StoredSpan, Sym};
+use crate::store::{SpanKind, SpanStore, StoredSpan, Sym};
 use crate::subject::Observed;
 use crate::tally::Count;
+use crate::weights::answer_of_all;
 use causet_checkers::history::Value;
 use causet_traces::calls::{RequestForest, TreeOrigin};
 use causet_traces::statements::Statements;
@@ -177,7 +178,7 @@ struct Reader<'a> {
     transactions: StatementSpans<'a>,
     /// A write that may have had no effect can demand a partner, but can't be one.
     needs_commit: bool,
-    attributes: HashMap<&'a str, Option<Sym>>,
+    attributes: HashMap<&'a str, Option<Attribute>>,
     texts: HashMap<Sym, Arc<str>>,
     has_columns: bool,
 }
@@ -189,7 +190,14 @@ impl<'a> Reader<'a> {
         let ancestors = earlier.map(|earlier| self.nearest_ancestors(earlier)).unwrap_or_default();
         let mut selection = Selection { ancestors, ..Selection::default() };
 
+        let summaries = self.family.summaries(store);
         for span in store.iter() {
+            // The keys and the times of the spans that a summary has replaced are lost.
+            if summaries.of(span.index()).is_some() && answer_of_all(condition, span) != Some(false) {
+                selection.unplaced.push(span.index());
+                continue;
+            }
+
             let answer = condition.answer(store, span);
             if answer == Some(false) || self.transactions.is_rolled_back(span) || self.is_inner_layer(span, condition) {
                 continue;
@@ -209,7 +217,7 @@ impl<'a> Reader<'a> {
         let forest = self.forest;
         let spans = Vec::from_iter(partners.spans.iter().map(|partner| partner.span));
         // The verdict allows for missing spans by their number.
-        let matches = Matches::among(&spans, &[], &Observed { missing: observed.missing.map(|_| 0), ..*observed });
+        let matches = Matches::among(&spans, &Observed { missing: observed.missing.map(|_| 0), ..*observed });
 
         // By tree: its partners, with those of the jobs that it passes its messages on to.
         let mut steps: Vec<Vec<&Selected>> = vec![Vec::new(); forest.trees().len()];
@@ -250,7 +258,10 @@ impl<'a> Reader<'a> {
         for partner in &mut partners.spans {
             let tree = forest.tree_of(partner.span);
             let is_bulk_step = matches.own(tree).len() == 1 && !observed.counts_gaps();
-            partner.sighting.is_pooled = forest.trees()[tree].is_batch() && !is_bulk_step;
+            let tree = forest.trees()[tree];
+            partner.sighting.is_pooled = tree.is_batch() && !is_bulk_step;
+            partner.sighting.is_optional =
+                tree.is_batch() && partner.span != tree.root as usize && observed.counts_gaps();
         }
         partners.spans.append(&mut shared);
         matches.in_strays
@@ -355,12 +366,11 @@ impl<'a> Reader<'a> {
     fn field(&mut self, span: StoredSpan<'_>, names: &'a str) -> Option<String> {
         let store = self.store;
         names.split('|').map(str::trim).find_map(|name| {
-            let key = *self.attributes.entry(name).or_insert_with(|| store.key(name));
-            match key.and_then(|key| attribute(store, span, key)) {
-                Some(Any::Str(text)) if text != Sym::EMPTY => Some(store.text(text).to_owned()),
-                Some(Any::Int(number)) => Some(number.to_string()),
-                Some(Any::Double(number)) => Some(number.to_string()),
-                Some(Any::Bool(flag)) => Some(flag.to_string()),
+            let attribute = self.attributes.entry(name).or_insert_with(|| Attribute::new(store, name));
+            let value = attribute.as_ref().and_then(|attribute| attribute.value(span));
+            match value.and_then(|value| value.text(store)) {
+                Some(text) if crate::store::before_cut(&text).is_some() => None,
+                Some(text) if !text.is_empty() => Some(text.into_owned()),
                 _ => self.statements.column_value(span, name).inspect(|_| self.has_columns = true),
             }
         })

@@ -5,6 +5,7 @@
 //! error                 failed
 //! >200ms                duration > 200ms
 //! region=eu-*           attribute("region") ~ "eu-*"
+//! parent=null           not parent(service ~ "*")
 //! since 14:13:35        trace.start >= "14:13:35"
 //! service=web failed    service == "web" and failed
 //! ```
@@ -121,6 +122,12 @@ fn is_field(name: &str) -> bool {
     let is_near = |name: &str, field: &str| strsim::osa_distance(field, name) <= usize::from(field.len() > 4);
     let own = name.split_once('.').filter(|(first, _)| RELATIVES.contains(first)).map_or(name, |(_, own)| own);
     FIELDS.iter().any(|field| is_near(own, field)) || ExceptionField::named(name).is_some()
+}
+
+/// Whether a word is one of the usual names of the column with the id of the parent.
+fn names_parent(word: &str) -> bool {
+    let letters = word.to_lowercase().replace(['_', '.', '-', '@', ':'], "");
+    matches!(letters.trim_start_matches("span"), "parent" | "parentid" | "parentspan" | "parentspanid")
 }
 
 fn name_of(node: &Node) -> &str {
@@ -251,6 +258,10 @@ impl<'a> SearchParser<'a> {
             return self.comparison(&field(at, key), sign);
         }
 
+        if let Some(node) = self.by_parent(word) {
+            return Ok(node);
+        }
+
         let is_call = self.rest[word.len()..].starts_with('(');
         self.advance(word.len() + usize::from(is_call));
         let subject = match is_call {
@@ -274,6 +285,28 @@ impl<'a> SearchParser<'a> {
             }
             None => Ok(call(at, "text", Some(word))),
         }
+    }
+
+    /// `parent=null` or `parent_span_id != ""`. The parent is no attribute, so that all spans would seem to lack it.
+    fn by_parent(&mut self, word: &str) -> Option<Node> {
+        if !names_parent(word) {
+            return None;
+        }
+        let (at, mut ahead) = (self.at(), *self);
+        ahead.advance(word.len());
+        let is_root = match ahead.sign()? {
+            (_, Operator::Equal) => true,
+            (_, Operator::NotEqual) => false,
+            _ => return None,
+        };
+        if !ahead.takes_word(&["null", "NULL", "nil", "none", "None"]) && ahead.quotation().ok()? != Some("") {
+            return None;
+        }
+
+        *self = ahead;
+        let any = Box::new(Node { at, kind: NodeKind::Text("*".to_owned()) });
+        let any_span = Node { at, kind: NodeKind::Compare(Operator::Like, Box::new(call(at, "service", None)), any) };
+        Some(negated_if(is_root, Node { at, kind: NodeKind::Call("parent".to_owned(), vec![any_span]) }))
     }
 
     /// `>200ms`, `<14:13:35`, `since -5m`, or a time alone.

@@ -5,7 +5,7 @@ use super::filter::{Filter, Selection};
 use super::search::{self, predicate};
 use causet_report::outcome::Extent;
 use causet_traces::conditions::syntax::{Node, SyntaxError};
-use causet_traces::conditions::{attribute_keys, event_attribute, keys_in, other_names};
+use causet_traces::conditions::{Attribute, attribute_keys, doubtful_names, event_attribute, keys_in};
 use causet_traces::store::SpanStore;
 use foldhash::HashSet;
 use std::sync::PoisonError;
@@ -39,8 +39,9 @@ impl Filter {
         }
 
         let keys: Vec<&str> = conditions.iter().flat_map(keys_in).collect();
-        let mut warnings = other_names(&keys, store);
-        let absent = keys.iter().filter(|key| store.key(key).is_none() && event_attribute(store, key).is_none());
+        let mut warnings = doubtful_names(&keys, store);
+        let absent =
+            keys.iter().filter(|key| Attribute::new(store, key).is_none() && event_attribute(store, key).is_none());
         warnings.extend(absent.filter_map(|key| missing_namespace(key, &attribute_keys(store))));
         if !warnings.is_empty() {
             let mut warned = context.warned_conditions.lock().unwrap_or_else(PoisonError::into_inner);

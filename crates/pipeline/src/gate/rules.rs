@@ -4,7 +4,7 @@ use super::earlier_names::InnerNames;
 use super::paths::RoutedPaths;
 use crate::Context;
 use crate::plan::Plan;
-use crate::survey::Rules;
+use crate::survey::{Rules, Survey};
 use causet_analyses::detect;
 use causet_gate::config::DetectorConfig;
 use causet_report::outcome::{Finding, Gate, Report};
@@ -42,6 +42,17 @@ impl Rules for ConfiguredRules<'_> {
 
     fn follows_messages(&self) -> bool {
         self.plan.expectations.iter().any(|planned| planned.that.follows_messages())
+    }
+
+    fn rests_on_unread_fields(&self, survey: &Survey) -> bool {
+        let plan = self.plan;
+        let judges_more = plan.fail_on.is_some()
+            || !plan.checks.is_empty()
+            || plan.loaded.config.races.is_some()
+            || plan.structure_path().exists();
+        judges_more
+            || plan.expectations.is_empty()
+            || plan.expectations.iter().any(|planned| survey.unread_for(&planned.that, self.context).is_some())
     }
 
     fn add_recorded(&self, findings: &mut Vec<Finding>, recorded: Vec<Finding>) {

@@ -356,7 +356,6 @@ impl Run<'_> {
     ) {
         // Only the keys of its attributes are used, which the store of partitions has too.
         let store = &data.spans;
-        let unread = survey.unread(self.context);
         let counts = |finding: &&Finding| self.report.excuse(&finding.fingerprint).is_none();
         let findings: Vec<Finding> = self.report.analysis.findings.iter().filter(counts).cloned().collect();
         let violated = self.report.results.iter().filter(|result| result.answer == Answer::Violated);
@@ -373,9 +372,6 @@ impl Run<'_> {
                  use `errors.rate` of the called service",
                 causet_report::units::counted(observations.hidden_failures as u64, "trace"),
             );
-            self.warn("traces".to_owned(), message);
-        }
-        for message in self.plan.expectations.iter().flat_map(|planned| planned.that.other_names(store)) {
             self.warn("traces".to_owned(), message);
         }
         let death = self.report.analysis.findings.iter().find(|finding| finding.is_downtime());
@@ -411,6 +407,7 @@ impl Run<'_> {
                     {
                         settled.qualify(&mut judged);
                     }
+                    let unread = survey.unread_for(&planned.that, self.context);
                     let judged = self.qualified(judged, &planned.that, store, unread.as_ref());
                     let expectation = Expectation {
                         name: planned.name.clone(),

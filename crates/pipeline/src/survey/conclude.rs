@@ -45,6 +45,11 @@ pub(crate) trait Rules {
         false
     }
 
+    /// Whether anything that decides the run rests on the fields of tables that nothing has read.
+    fn rests_on_unread_fields(&self, _survey: &Survey) -> bool {
+        true
+    }
+
     /// Adds those findings by recorded names that the findings by route would hide.
     fn add_recorded(&self, _findings: &mut Vec<Finding>, _recorded: Vec<Finding>) {}
 
@@ -304,6 +309,9 @@ impl Conclusion<'_> {
     }
 
     fn weigh_unread_fields(&self, report: &mut Report) {
+        if !self.rules.rests_on_unread_fields(self.survey) {
+            return;
+        }
         match self.survey.unread(self.context) {
             Some(unread) if self.policy.purpose != Purpose::Gate && !self.policy.has_verdict() => {
                 self.context.note(&unread.brief_message());

@@ -172,6 +172,11 @@ impl Survey {
         std::mem::take(&mut self.calls).calls()
     }
 
+    /// The unread fields that the verdict of one expectation rests on.
+    pub(crate) fn unread_for(&self, that: &causet_gate::Expression, context: &Context) -> Option<Proviso> {
+        Proviso::of_expectation(self.unread_fields.iter().map(String::as_str), that, context.reading())
+    }
+
     /// The unread fields that a verdict rests on.
     pub(crate) fn unread(&self, context: &Context) -> Option<Proviso> {
         Proviso::of_unread(self.unread_fields.iter().map(String::as_str), context.reading())

@@ -10,10 +10,10 @@ use causet_report::outcome::{Extent, Filtered, MatchingTrace, QueryRow, RemarkKi
 use causet_report::registry::suggest;
 use causet_traces::conditions::syntax::Node;
 use causet_traces::conditions::{
-    attribute, attribute_keys, concerns_outcome, concerns_relatives, event_attribute, event_keys_for, event_keys_in,
-    is_similar, keys_in, naming_keys, number_in, other_names, quotations_in,
+    Attribute, attribute_keys, concerns_outcome, concerns_relatives, doubtful_names, event_attribute, event_keys_for,
+    event_keys_in, is_among, is_similar, keys_behind, keys_in, naming_keys, quotations_in,
 };
-use causet_traces::store::{Any, SpanStore, Synopsis};
+use causet_traces::store::{SpanStore, Synopsis};
 use rayon::prelude::*;
 use std::collections::BTreeSet;
 use std::ops::RangeInclusive;
@@ -205,8 +205,9 @@ impl<'a> QueryTally<'a> {
         let (conditions, _, measures) = &self.parsed;
         let needs_outcomes =
             conditions.iter().any(concerns_outcome) || context.reading().spans.contradiction_fails().is_some();
-        let keys = self.keys().into_iter().chain(naming_keys(conditions, all)).collect::<BTreeSet<_>>();
-        let keys = keys.into_iter().map(str::to_owned).collect();
+        let keys = self.keys().into_iter().flat_map(keys_behind);
+        let keys = keys.chain(naming_keys(conditions, all).into_iter().map(str::to_owned));
+        let keys = keys.collect::<BTreeSet<_>>().into_iter().collect();
         let needs_whole_spans = self.options.conceals_groups
             || self.list.as_ref().is_some_and(TraceList::needs_roots)
             || self.reads_events(all)
@@ -283,7 +284,9 @@ impl<'a> QueryTally<'a> {
         if store.has_empty_inputs() {
             return Ok(report);
         }
-        report.remark("--by", RemarkKind::Warning, absent(store, self.grouped_keys().collect()));
+        let grouped: Vec<&str> = self.grouped_keys().collect();
+        report.remark("--by", RemarkKind::Warning, doubtful_names(&grouped, store));
+        report.remark("--by", RemarkKind::Warning, absent(store, grouped));
         let Self { options, parsed: (conditions, by, measures), groups, mut filtered, .. } = self;
         report.add_repairs(self.repairs);
         let rounded = groups.has_rounded().then(|| "those of large groups are rounded by less than 1 %".to_owned());
@@ -307,11 +310,12 @@ impl<'a> QueryTally<'a> {
 
         let mut keys: Vec<&str> = conditions.iter().flat_map(keys_in).collect();
         keys.retain(|key| !self.keys_of_events.contains(*key));
-        report.remark("--where", RemarkKind::Warning, other_names(&keys, store));
+        report.remark("--where", RemarkKind::Warning, doubtful_names(&keys, store));
         report.remark("--where", RemarkKind::Warning, absent(store, keys));
         self.undecided.note(conditions.iter().any(concerns_relatives), &mut report);
         for (measure, others) in measures.iter().zip(self.not_numbers) {
             let flag = if matches!(measure, AttributeMeasure::Sum(_)) { "--sum" } else { "--percentiles" };
+            report.remark(flag, RemarkKind::Warning, doubtful_names(&[measure.key()], store));
             report.remark(flag, RemarkKind::Warning, absent(store, vec![measure.key()]));
             let text = || format!("not measured: in {others} of the spans, `{}` is not a number", measure.key());
             report.remark(flag, RemarkKind::Warning, (others > 0).then(text));
@@ -352,7 +356,9 @@ impl Undecided {
                 format!("their traces have missing or incomplete spans (first: span {span:016x} of trace {trace:032x})")
             }
             Some(reason) => reason,
-            None => "have no end, no duration or dropped attributes".to_owned(),
+            None => {
+                "have no end, no duration, dropped attributes or those of another version of the conventions".to_owned()
+            }
         };
         let text = format!("{} of the spans may match, but {reason}", self.count);
         if is_about_relatives && report.filtered.as_ref().is_some_and(|filtered| filtered.matching.spans == 0) {
@@ -365,9 +371,9 @@ impl Undecided {
 
 /// How many of the spans have a value in this attribute that is not a number.
 fn not_numbers(store: &SpanStore, spans: &[u32], key: &str) -> usize {
-    let Some(key) = store.key(key) else { return 0 };
-    let values = spans.iter().filter_map(|span| attribute(store, store.span(*span as usize), key));
-    values.filter(|value| !matches!(value, Any::Empty) && number_in(store, *value).is_none()).count()
+    let Some(attribute) = Attribute::new(store, key) else { return 0 };
+    let values = spans.iter().filter_map(|span| attribute.value(store.span(*span as usize)));
+    values.filter(|value| value.is_other_than_number(store)).count()
 }
 
 /// The spans that meet all conditions, and those that lack the data to tell.
@@ -424,7 +430,7 @@ fn absent(store: &SpanStore, mut keys: Vec<&str>) -> Vec<String> {
         return Vec::new();
     }
     let known = attribute_keys(store);
-    keys.retain(|key| !known.contains(key));
+    keys.retain(|key| !is_among(key, &known));
     let names = || SpanField::BUILT_IN.into_iter().map(|(name, _)| name).chain(known.iter().copied());
     let warning = |key: &str| {
         let hint = match names().find(|name| is_similar(name, key)) {

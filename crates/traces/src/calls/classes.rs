@@ -18,7 +18,7 @@ use std::ops::Index;
 const CLASS_KEYS: &[&[&str]] = &[
     &[CONTRADICTION_KEY, UNDECIDED_KEY, "error", "error.type"],
     &["asgi.event.type", "celery.task_name", "graphql.operation.name", "http.route", "url.template"],
-    &["rpc.method", "rpc.service", "db.query.summary"],
+    &["rpc.method", "rpc.service", "db.query.summary", semconv::MCP_METHOD],
     semconv::MESSAGING_SYSTEM,
     semconv::HTTP_METHOD,
     semconv::URL_SCHEME,

@@ -1,31 +1,13 @@
 //! What the response code of a protocol says about its span, by OpenTelemetry's semantic conventions for HTTP, gRPC, Connect, Dubbo,
-//! JSON-RPC and databases.
+//! JSON-RPC, MCP and databases.
 
-use crate::semconv;
+use crate::semconv::{self, GRPC_NAMES};
 use crate::store::{Any, SpanKind, SpanStore, StoredSpan, Sym};
 
-/// gRPC's names, by code. Connect has the same in lower case.
-const GRPC_NAMES: [&str; 17] = [
-    "OK",
-    "CANCELLED",
-    "UNKNOWN",
-    "INVALID_ARGUMENT",
-    "DEADLINE_EXCEEDED",
-    "NOT_FOUND",
-    "ALREADY_EXISTS",
-    "PERMISSION_DENIED",
-    "RESOURCE_EXHAUSTED",
-    "FAILED_PRECONDITION",
-    "ABORTED",
-    "OUT_OF_RANGE",
-    "UNIMPLEMENTED",
-    "INTERNAL",
-    "UNAVAILABLE",
-    "DATA_LOSS",
-    "UNAUTHENTICATED",
-];
 const DUBBO_SERVER_ERRORS: [&str; 4] =
     ["SERVER_ERROR", "SERVER_THREADPOOL_EXHAUSTED_ERROR", "SERVER_TIMEOUT", "SERVICE_ERROR"];
+/// The codes by which a server of MCP rejects a request: it is malformed, or names no method, tool or resource.
+const MCP_REJECTIONS: [i64; 5] = [-32700, -32600, -32601, -32602, -32002];
 /// The databases whose conventions define their status code as that of HTTP. Others have errors with such numbers.
 const HTTP_DATABASES: [&str; 5] = ["elasticsearch", "opensearch", "couchdb", "azure.cosmosdb", "cosmosdb"];
 
@@ -72,6 +54,7 @@ pub(super) struct ResponseCodes {
     pub(super) keys: Vec<(Sym, Protocol)>,
     systems: Vec<Sym>,
     databases: Vec<Sym>,
+    mcp_method: Option<Sym>,
 }
 
 impl ResponseCodes {
@@ -83,6 +66,7 @@ impl ResponseCodes {
                 .collect(),
             databases: store.keys(semconv::DB_SYSTEM),
             systems: store.keys(semconv::RPC_SYSTEM),
+            mcp_method: store.key(semconv::MCP_METHOD),
         }
     }
 
@@ -122,6 +106,10 @@ impl ResponseCodes {
         matches!(system, Some(Any::Str(name)) if HTTP_DATABASES.contains(&span.store().text(name)))
     }
 
+    fn is_mcp_server(&self, span: StoredSpan<'_>) -> bool {
+        span.kind() == SpanKind::Server && self.mcp_method.is_some_and(|key| span.attribute(key).is_some())
+    }
+
     fn class(&self, span: StoredSpan<'_>, protocol: Protocol, code: Any) -> CodeClass {
         let store = span.store();
         let text = |value: Any| if let Any::Str(text) = value { store.text(text) } else { "" };
@@ -135,6 +123,7 @@ impl ResponseCodes {
             (Protocol::Database, _) if text(code).len() == 5 && text(code).starts_with("01") => CodeClass::Fine,
             (Protocol::Http | Protocol::Database, _) => CodeClass::Unknown,
             _ if grpc_code(store, code) == Some(0) => CodeClass::Fine,
+            (_, Some(code)) if MCP_REJECTIONS.contains(&code) && self.is_mcp_server(span) => CodeClass::Fine,
             // JSON-RPC has a code only in an error, and reserves this range.
             (Protocol::JsonRpc, _) | (Protocol::Rpc, Some(-32768..=-32000)) => CodeClass::Error,
             (Protocol::Rpc, _) => match (system(), grpc_code(store, code)) {

@@ -2,6 +2,7 @@
 //!
 //! A key that a span or a resource has always means their attribute. So such a search need not read the events of a store.
 
+use super::is_among;
 use super::words::is_complete;
 use crate::store::{Any, SpanStore, StoredSpan, Sym, attribute_keys};
 
@@ -16,7 +17,7 @@ pub fn event_keys_for(key: &str) -> impl Iterator<Item = &str> {
 pub fn event_attribute(store: &SpanStore, key: &str) -> Option<Sym> {
     let mut known = event_keys_for(key).filter_map(|key| store.key(key));
     let found = known.find(|key| store.iter().any(|span| values(span, *key).next().is_some()))?;
-    (!attribute_keys(store).contains(&key)).then_some(found)
+    (!is_among(key, &attribute_keys(store))).then_some(found)
 }
 
 fn values(span: StoredSpan<'_>, key: Sym) -> impl Iterator<Item = Any> {

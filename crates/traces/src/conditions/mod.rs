@@ -1,7 +1,8 @@
 //! Conditions on spans: `service == "cart" and duration > "2s"`.
 //!
 //! Names are looked up when the condition is built: a service, an operation or a kind that is not in the
-//! data is an error, not a condition that no span meets. So is an attribute that no span has, if its key looks like a typo or an old name.
+//! data is an error, not a condition that no span meets. So is an attribute that no span has, if its key looks like a typo.
+//! An attribute is found under all its names (`attribute`).
 //!
 //! A condition on a span has three answers: it is unknown while the span has not ended, if its attributes were dropped, if it is
 //! about an outcome that is undecided, or if it depends on a relative that is missing.
@@ -10,6 +11,8 @@
 //! events (`events`).
 
 mod aliases;
+mod attribute;
+mod durations;
 mod events;
 mod exceptions;
 mod numbers;
@@ -19,22 +22,28 @@ mod rpc;
 mod shown;
 pub mod syntax;
 mod usage;
+mod versions;
 mod words;
 
 #[doc(hidden)]
 pub use aliases::naming_keys;
 #[doc(hidden)]
+pub use attribute::{Attribute, AttributeValue, keys_behind};
+#[doc(hidden)]
 pub use events::{event_attribute, event_keys_for};
 #[doc(hidden)]
 pub use exceptions::ExceptionField;
 #[doc(hidden)]
-pub use numbers::{AttributeNumbers, number_in, sum_of_numbers};
+pub use numbers::{AttributeNumbers, sum_of_numbers};
 #[doc(hidden)]
 pub use periods::trace_periods;
 #[doc(hidden)]
 pub use usage::{AGENT_MARKS, is_usage};
+#[doc(hidden)]
+pub use versions::{concerns_versions, doubt_about_versions, doubtful_names};
 
 use self::aliases::Aliases;
+use self::numbers::number_in;
 use self::relatives::{Forest, Relation};
 use self::syntax::{Node, NodeKind as Syntax, Operator, SyntaxError};
 use crate::private::Privacy;
@@ -59,10 +68,14 @@ pub enum Condition {
     /// The spans with an alias, by class.
     Aliased(Vec<bool>),
     Text(Field, bool, Pattern),
-    Has(Sym),
+    Has(Attribute),
+    /// An attribute with a text that matches.
+    Matches(Attribute, Pattern),
     Failed,
     Duration(Operator, f64),
-    Number(Sym, Operator, f64),
+    /// A condition on durations in a store with summaries, with the answer of each span.
+    Durations(Vec<Option<bool>>),
+    Number(Attribute, Operator, f64),
     /// An attribute that occurs in no span.
     Never,
     /// A condition on relatives, with the answer of each span.
@@ -86,7 +99,6 @@ pub enum Field {
     Operation,
     Kind,
     Status,
-    Attribute(Sym),
     Exception(ExceptionField, Option<Sym>),
 }
 
@@ -97,11 +109,34 @@ pub enum Pattern {
 }
 
 impl Pattern {
+    /// As it was written.
+    fn text(&self) -> &str {
+        match self {
+            Self::Is(text) => text,
+            Self::Like(glob) => glob.glob().glob(),
+        }
+    }
+
     fn matches(&self, text: &str) -> bool {
         match self {
             Self::Is(expected) => expected == text,
             Self::Like(glob) => glob.is_match(text),
         }
+    }
+
+    /// Whether it matches a text of which only the beginning is known; `None` if the rest decides.
+    fn matches_beginning(&self, known: &str) -> Option<bool> {
+        let literal = match self {
+            Self::Is(expected) => expected.as_str(),
+            Self::Like(glob) => {
+                let pattern = glob.glob().glob();
+                if pattern.ends_with('*') && !pattern.ends_with("\\*") && glob.is_match(known) {
+                    return Some(true);
+                }
+                pattern.split(['*', '?', '[', '{', '\\']).next().unwrap_or_default()
+            }
+        };
+        (!known.starts_with(literal) && !literal.starts_with(known)).then_some(false)
     }
 }
 
@@ -216,24 +251,24 @@ impl<'a> Names<'a> {
         Ok(Condition::Any(recorded.into_iter().chain(self.aliased(pattern)).collect()))
     }
 
-    /// The key of an attribute; `None` if no span has it, which is an error if one edit makes it a key that spans have:
+    /// The attribute with a key; `None` if no span has it, which is an error if one edit makes it a key that spans have:
     /// attributes such as `error.type` are absent while all is well.
     #[doc(hidden)]
-    pub fn attribute(&self, key: &str, at: usize) -> Result<Option<Sym>, SyntaxError> {
-        if let Some(sym) = self.store.key(key) {
+    pub fn attribute(&self, key: &str, at: usize) -> Result<Option<Attribute>, SyntaxError> {
+        if let Some(attribute) = Attribute::new(self.store, key) {
             let is_of_events = ["log.", "exception."].iter().any(|prefix| key.starts_with(prefix));
             if is_of_events && !attribute_keys(self.store).contains(&key) {
                 let hint = ExceptionField::named(key).map(|_| format!("; write {key} == \"…\"")).unwrap_or_default();
                 return Err((at, format!("only events and logs have `{key}`, and conditions are about spans{hint}")));
             }
-            return Ok(Some(sym));
+            return Ok(Some(attribute));
         }
-        // A span of an excerpt may have dropped an attribute that only other spans have.
-        let mut of_others = self.store.whole.iter().flat_map(|whole| &whole.keys);
-        if let Some(sym) = of_others.find(|sym| self.store.text(**sym) == key) {
-            return Ok(Some(*sym));
-        }
-        match attribute_keys(self.store).into_iter().find(|known| is_similar(known, key)) {
+
+        // A check of a migration asks for exactly the name that the spans no longer have.
+        let key = semconv::bare_key(key);
+        let names = semconv::names_of(key);
+        let is_meant = |known: &&str| is_similar(known, key) && names.iter().all(|name| name != known);
+        match attribute_keys(self.store).into_iter().find(is_meant) {
             Some(similar) => Err((at, format!("no span has the attribute `{key}`; did you mean `{similar}`?"))),
             None => Ok(None),
         }
@@ -263,9 +298,13 @@ impl<'a> Names<'a> {
 #[doc(hidden)]
 pub fn is_similar(known: &str, key: &str) -> bool {
     let plain = |key: &str| key.to_lowercase().replace(['.', '_', '-'], "");
-    strsim::osa_distance(known, key) == 1
-        || plain(known) == plain(key)
-        || semconv::renamings().any(|pair| pair == (known, key))
+    strsim::osa_distance(known, key) == 1 || plain(known) == plain(key) || known != key && is_among(key, &[known])
+}
+
+/// Whether an attribute is among some keys under any of its names.
+#[doc(hidden)]
+pub fn is_among(key: &str, known: &[&str]) -> bool {
+    semconv::names_of(key).iter().any(|name| known.contains(&name.as_str()))
 }
 
 /// A condition as a function of the spans of a store: see [`Condition::answer`].
@@ -343,6 +382,12 @@ pub fn concerns_relatives(node: &Node) -> bool {
     }
 }
 
+/// Whether the answer of a span may depend on the traces that are linked to its own.
+#[doc(hidden)]
+pub fn follows_links(node: &Node) -> bool {
+    calls_in(node).iter().any(|(name, _)| matches!(*name, "ancestor" | "descendant"))
+}
+
 /// Whether an expression asks for `failed` or for the status of a span.
 #[doc(hidden)]
 pub fn concerns_outcome(node: &Node) -> bool {
@@ -371,13 +416,14 @@ pub fn quotations_in(node: &Node) -> Vec<&str> {
     }
 }
 
-/// The keys in the conditions of an expression that no span has.
+/// The keys in the conditions of an expression that no span has under any name. If spans have another name of an exact key,
+/// that key is no typo.
 #[doc(hidden)]
 pub fn absent_attributes<'n>(node: &'n Node, store: &SpanStore) -> Vec<&'n str> {
     let mut keys = keys_in(node);
     if !keys.is_empty() {
         let known = attribute_keys(store);
-        keys.retain(|key| !known.contains(key));
+        keys.retain(|key| !is_among(semconv::bare_key(key), &known));
     }
     keys
 }
@@ -389,20 +435,6 @@ pub fn keys_in(node: &Node) -> Vec<&str> {
     let mut keys = sorted(calls.filter_map(|(_, arguments)| attribute_key(node, arguments).ok()));
     keys.dedup();
     keys
-}
-
-/// A sentence for each of some keys that the spans also have under a name which is not among them. The SDKs of one system often
-/// follow different versions of the conventions, and a condition on one name then misses the spans of the others.
-#[doc(hidden)]
-pub fn other_names(keys: &[&str], store: &SpanStore) -> Vec<String> {
-    let pairs = semconv::renamings();
-    let mut pairs: Vec<_> = pairs.filter(|(key, other)| keys.contains(key) && !keys.contains(other)).collect();
-    if !pairs.is_empty() {
-        let known = attribute_keys(store);
-        pairs.retain(|(_, other)| known.contains(other));
-    }
-    let sentence = |(key, other)| format!("some spans have `{other}`, another name of `{key}`; join both by `or`");
-    pairs.into_iter().map(sentence).collect()
 }
 
 /// The names in an expression, each with its arguments.
@@ -434,7 +466,7 @@ fn comparison(operator: Operator, left: &Node, right: &Node, names: &Names<'_>) 
         "duration" | "trace.duration" | "trace.start" if operator == Operator::Like => {
             return Err((left.at, "`~` compares text; compare a duration with <, <=, >, >=, == or !=".to_owned()));
         }
-        "duration" => return Ok(Condition::Duration(operator, duration(right)?)),
+        "duration" => return Ok(durations::condition(names.store, operator, duration(right)?)),
         "trace.duration" => return periods::by_duration(names.store, operator, right).map(Condition::OfTrace),
         "trace.start" => return periods::by_start(names.store, operator, right).map(Condition::OfTrace),
         _ => {}
@@ -460,9 +492,11 @@ fn comparison(operator: Operator, left: &Node, right: &Node, names: &Names<'_>) 
         }
     };
     let of_events = attribute.and_then(|key| names.event_attribute(key));
-    let sym = attribute.map(|key| if of_events.is_some() { Ok(None) } else { names.attribute(key, left.at) });
-    let sym = sym.transpose()?;
-    if let (Some(sym), Syntax::Number(number, unit)) = (sym, &right.kind) {
+    let of_spans = match attribute {
+        Some(key) if of_events.is_none() => names.attribute(key, left.at)?,
+        _ => None,
+    };
+    if let (Some(_), Syntax::Number(number, unit)) = (attribute, &right.kind) {
         if !unit.is_empty() {
             return Err((right.at, "expected a number without a unit: attributes have none".to_owned()));
         }
@@ -473,7 +507,7 @@ fn comparison(operator: Operator, left: &Node, right: &Node, names: &Names<'_>) 
             let passes = |value| number_holds(names.store, value, operator, *number);
             return Ok(Condition::Found(events::answers(names.store, key, &passes)));
         }
-        return Ok(sym.map_or(Condition::Never, |sym| Condition::Number(sym, operator, *number)));
+        return Ok(of_spans.map_or(Condition::Never, |found| Condition::Number(found, operator, *number)));
     }
     if field == "status" && matches!(right.kind, Syntax::Number(..)) {
         let code = "for an HTTP code, attribute(\"http.response.status_code\")";
@@ -497,14 +531,15 @@ fn comparison(operator: Operator, left: &Node, right: &Node, names: &Names<'_>) 
         let found = Condition::Found(events::answers(names.store, key, &passes));
         return Ok(if operator == Operator::NotEqual { Condition::Not(Box::new(found)) } else { found });
     }
-    let field = match (&**field, sym) {
-        (_, Some(Some(sym))) => Field::Attribute(sym),
-        (_, Some(None)) if operator == Operator::NotEqual => return Ok(Condition::Not(Box::new(Condition::Never))),
-        (_, Some(None)) => return Ok(Condition::Never),
+    if attribute.is_some() {
+        let found = of_spans.map_or(Condition::Never, |found| Condition::Matches(found, pattern));
+        return Ok(if operator == Operator::NotEqual { Condition::Not(Box::new(found)) } else { found });
+    }
+    let field = match &**field {
         _ if let Some(part) = exception => Field::Exception(part, names.store.key(part.key())),
-        ("service", _) => Field::Service,
-        ("operation", _) => Field::Operation,
-        ("kind", _) => Field::Kind,
+        "service" => Field::Service,
+        "operation" => Field::Operation,
+        "kind" => Field::Kind,
         _ => Field::Status,
     };
     known_text(&field, &pattern, text, right.at, names)?;
@@ -525,7 +560,7 @@ fn known_text(field: &Field, pattern: &Pattern, text: &str, at: usize, names: &N
         Field::Operation => ("operation", texts(&names.operations)),
         Field::Kind => ("kind", vec!["internal", "server", "client", "producer", "consumer", "unspecified"]),
         Field::Status => ("status", vec!["unset", "ok", "error"]),
-        Field::Attribute(_) | Field::Exception(..) => return Ok(()),
+        Field::Exception(..) => return Ok(()),
     };
     if known.iter().any(|known| pattern.matches(known)) || matches!(field, Field::Operation) && names.has_alias(pattern)
     {
@@ -559,7 +594,7 @@ impl Condition {
     #[doc(hidden)]
     pub fn answer(&self, store: &SpanStore, span: StoredSpan<'_>) -> Option<bool> {
         let is_open = span.end() == 0;
-        let of_attribute = |answer: Option<bool>| answer.or((span.dropped()[0] == 0).then_some(false));
+        let if_absent = || (span.dropped()[0] == 0).then_some(false);
         match self {
             Self::Any(parts) => all(parts, |part| part.answer(store, span).map(|answer| !answer)).map(|none| !none),
             Self::All(parts) => all(parts, |part| part.answer(store, span)),
@@ -567,29 +602,27 @@ impl Condition {
             Self::Named(Name::Operation(sym)) => Some(span.name() == *sym),
             Self::Named(Name::Service(sym)) => Some(span.service() == *sym),
             Self::Aliased(classes) => Some(classes[store.classes().of(span)]),
-            Self::Has(key) => of_attribute(attribute(store, span, *key).map(|_| true)),
+            Self::Has(attribute) => attribute.is_in(span)?.then_some(true).or_else(if_absent),
+            Self::Matches(attribute, pattern) => attribute.matches(span, pattern),
             Self::Failed | Self::Text(Field::Status, ..) if span.is_undecided() => None,
             Self::Failed if is_open && span.status() == StatusCode::Unset => span.has_failed().then_some(true),
             Self::Failed => Some(span.has_failed()),
             Self::Duration(..) if !span.is_timed() => None,
             Self::Duration(operator, nanos) => Some(operator.holds(span.duration() as f64, *nanos)),
-            Self::Number(key, operator, number) => {
-                of_attribute(attribute(store, span, *key).map(|value| number_holds(store, value, *operator, *number)))
-            }
+            Self::Number(attribute, operator, number) => attribute.compares(span, *operator, *number),
             Self::Text(Field::Status, ..) if is_open && span.status() == StatusCode::Unset => None,
-            Self::Text(field, wanted, pattern) => match (text_of(field, store, span), field) {
+            Self::Text(field, wanted, pattern) => match (text_of(field, span), field) {
+                (Some(ref text), _) if let Some(known) = crate::store::before_cut(text) => {
+                    pattern.matches_beginning(known).map(|matches| matches == *wanted)
+                }
                 (Some(text), _) if pattern.matches(&text) => Some(*wanted),
-                (Some(text), Field::Attribute(key)) if rpc::matches_other_spelling(span, *key, &text, pattern) => None,
                 (Some(_), _) => Some(!wanted),
                 (None, Field::Exception(..)) if exceptions::has_exception_without_parts(span) => None,
                 (None, Field::Exception(..)) if is_open || !words::is_complete(span) => None,
-                (None, Field::Attribute(key)) if attribute(store, span, *key).is_none() => {
-                    (span.dropped()[0] == 0).then_some(!wanted)
-                }
                 (None, _) => Some(!wanted),
             },
-            Self::Never => of_attribute(None),
-            Self::Related(answers) | Self::Found(answers) => answers[span.index()],
+            Self::Never => if_absent(),
+            Self::Related(answers) | Self::Found(answers) | Self::Durations(answers) => answers[span.index()],
             Self::OfTrace(answers) => answers[span.trace()],
         }
     }
@@ -608,21 +641,13 @@ fn all(parts: &[Condition], answer: impl Fn(&Condition) -> Option<bool>) -> Opti
     all
 }
 
-/// An attribute of the span, or else of its resource.
-#[doc(hidden)]
-pub fn attribute(store: &SpanStore, span: StoredSpan<'_>, key: Sym) -> Option<Any> {
-    let attributes = store.attributes();
-    attributes.find(span.attributes(), key).or_else(|| attributes.find(span.resource().attributes, key))
-}
-
-fn text_of(field: &Field, store: &SpanStore, span: StoredSpan<'_>) -> Option<String> {
+fn text_of(field: &Field, span: StoredSpan<'_>) -> Option<String> {
     Some(match field {
         Field::Service => span.service_text().to_owned(),
         Field::Operation => span.name_text().to_owned(),
         Field::Kind => span.kind().id().to_owned(),
         Field::Status => span.status().id().to_owned(),
         Field::Exception(part, key) => part.of(span, (*key)?)?.into_owned(),
-        Field::Attribute(key) => value_text(store, attribute(store, span, *key)?)?.into_owned(),
     })
 }
 

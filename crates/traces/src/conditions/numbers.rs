@@ -1,15 +1,14 @@
 //! Sums and percentiles of a numeric attribute, for `query` and the gate.
 
-use super::attribute;
+use super::Attribute;
 use crate::calls::Sampling;
 use crate::statistics::weighted_quantile;
-use crate::store::{Any, SpanStore, StoredSpan, Sym};
+use crate::store::{Any, SpanStore, StoredSpan};
 use causet_checkers::order::Sort;
 use serde_json::Number;
 
 /// The number that a value is, also as text. NaN and the infinities are none.
-#[doc(hidden)]
-pub fn number_in(store: &SpanStore, value: Any) -> Option<Number> {
+pub(super) fn number_in(store: &SpanStore, value: Any) -> Option<Number> {
     match (store.integer(value), value) {
         (Some(integer), _) => Some(integer.into()),
         (_, Any::Double(number)) => Number::from_f64(number),
@@ -32,10 +31,10 @@ impl AttributeNumbers {
     pub fn new<'a>(
         store: &SpanStore,
         sampling: &Sampling,
-        key: Sym,
+        attribute: &Attribute,
         spans: impl Iterator<Item = StoredSpan<'a>>,
     ) -> Self {
-        let numbered = |span: StoredSpan<'_>| Some((number_in(store, attribute(store, span, key)?)?, span.index()));
+        let numbered = |span: StoredSpan<'_>| Some((attribute.value(span)?.number(store)?, span.index()));
         let mut ascending: Vec<(Number, usize)> = spans.filter_map(numbered).collect();
         // Large integers can be the same float.
         ascending.order_by(|(a, _), (b, _)| real(a).total_cmp(&real(b)).then_with(|| a.as_i64().cmp(&b.as_i64())));

@@ -14,10 +14,13 @@
 //! agent does it count with the part that its inner spans lack. A total may or may not include the calls of tools and subagents.
 //!
 //! Equal numbers are still two calls if their response ids differ, or if a tool lies between two model calls. The names of
-//! models prove nothing, since gateways have aliases for them.
+//! models prove nothing, since gateways have aliases for them. To fetch a stored response consumes nothing: its span
+//! repeats the usage of the call that generated it.
 
+use super::attribute::recorded;
 use super::{AttributeNumbers, sum_of_numbers};
 use crate::calls::Family;
+use crate::semconv::bare_key;
 use crate::store::{Any, SpanStore, StoredSpan};
 use foldhash::HashMap;
 use serde_json::Number;
@@ -40,6 +43,8 @@ const MODEL_CALL_MARKS: [[&str; 2]; 4] = [
     ["openinference.span.kind", "LLM"],
 ];
 
+const FETCH_MARKS: [[&str; 2]; 1] = [["gen_ai.operation.name", "fetch_response"]];
+
 /// Bounds the search for an enclosing span, which would take quadratic time in a very deep trace.
 const MAX_ANCESTORS: usize = 256;
 /// Costs are floats, whose sums depend on the order of addition.
@@ -48,7 +53,7 @@ const RELATIVE_ERROR: f64 = 1e-12;
 /// Whether an attribute contains the tokens or the cost of model calls.
 #[doc(hidden)]
 pub fn is_usage(key: &str) -> bool {
-    NAMESPACES.iter().any(|namespace| key.starts_with(namespace))
+    NAMESPACES.iter().any(|namespace| bare_key(key).starts_with(namespace))
 }
 
 /// The usage below a span.
@@ -76,6 +81,9 @@ struct Step {
 impl Inner {
     /// What the enclosing span adds; `None` if it repeats this usage.
     fn addition(self, span: StoredSpan<'_>, number: &Number) -> Option<Number> {
+        if is_marked(span, &FETCH_MARKS) {
+            return Some(0.into());
+        }
         if self.last.is_none() && (self.total == 0.0 || is_marked(span, &MODEL_CALL_MARKS)) {
             return Some(number.clone());
         }
@@ -117,7 +125,7 @@ impl Inner {
 
 fn text<'a>(span: StoredSpan<'a>, key: &str) -> Option<&'a str> {
     let store = span.store();
-    match super::attribute(store, span, store.key(key)?)? {
+    match recorded(span, store.key(key)?)? {
         Any::Str(text) => Some(store.text(text)).filter(|text| !text.is_empty()),
         _ => None,
     }

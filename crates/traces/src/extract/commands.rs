@@ -102,7 +102,7 @@ impl Reader<'_> {
     pub(super) fn client_call(&self, span: StoredSpan<'_>, names: &mut Names) -> Result<ClientCall, String> {
         let framing = self.framings.of(span);
         let size = framing.batch_size;
-        let SpanCommands { lines, is_ambiguous } = match self.attribute_text(span, semconv::DB_STATEMENT) {
+        let SpanCommands { mut lines, is_ambiguous } = match self.attribute_text(span, semconv::DB_STATEMENT) {
             Some(text) if !text.trim().is_empty() => framing.split(&text),
             _ if size == Some(0) => SpanCommands::default(),
             _ => {
@@ -111,6 +111,10 @@ impl Reader<'_> {
                 SpanCommands { lines, is_ambiguous: false }
             }
         };
+        // Causet's hooks record the bytes of an argument, and not its JSON.
+        if super::find(span, self.private).is_none() {
+            lines.iter_mut().flat_map(|line| &mut line.arguments).flatten().for_each(|text| self.decode_argument(text));
+        }
         let doubt = is_ambiguous.then_some("has arguments with white space that are not quoted");
 
         let is_batch = size.is_some() || lines.len() > 1;
@@ -217,6 +221,16 @@ impl Reader<'_> {
             Any::Bytes(id) => Value::str(&text_or_digest(self.store.attributes().bytes(id).to_vec())),
             // The rules of Redis decide which spellings of a stored value are equal.
             any => decode_buffers(self.value_by(any, &|text| (self.parse)(text).unwrap_or_else(|| Value::str(text)))),
+        }
+    }
+
+    /// A hook that writes arguments with `JSON.stringify` has Node's buffers in the same form as in responses.
+    fn decode_argument(&self, argument: &mut String) {
+        if argument.starts_with('{')
+            && argument.contains("\"Buffer\"")
+            && let Some(Value::Str(text)) = (self.parse)(argument).map(decode_buffers)
+        {
+            *argument = text.to_string();
         }
     }
 

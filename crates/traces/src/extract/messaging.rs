@@ -29,6 +29,8 @@ struct Transfer {
     /// `None`: not recorded.
     id: Option<Value>,
     partition: Option<String>,
+    /// The virtual host or the cluster.
+    namespace: Option<String>,
     /// Empty for a producer, and for a consumer without a group.
     group: String,
     /// Whether it stands for several messages without ids.
@@ -76,7 +78,8 @@ pub(super) fn extract(
         for (system, transfers) in systems {
             let name = destination.clone().unwrap_or_default();
             let system = is_shared.then_some(system);
-            Destination { reader, name, system, by_partition, is_partial, transfers }.extract(&sent, out);
+            let whole = Destination { reader, name, system, namespace: None, by_partition, is_partial, transfers };
+            whole.extract_by_namespace(&sent, out);
         }
     }
     if let Some(span) = unaddressed {
@@ -129,10 +132,8 @@ impl<'a> Reader<'a> {
                 .filter(|id| !id.is_nil() && id.as_str() != Some(""));
             let (span, group) = (span.index(), group.clone().unwrap_or_default());
             let is_batch = id.is_none() && count.is_some_and(|count| count > 1);
-            (
-                text(semconv::DESTINATION),
-                Transfer { span, action, status, id, partition: text(semconv::PARTITION), group, is_batch },
-            )
+            let (partition, namespace) = (text(semconv::PARTITION), text(semconv::DESTINATION_NAMESPACE));
+            (text(semconv::DESTINATION), Transfer { span, action, status, id, partition, namespace, group, is_batch })
         };
         let mut transfers = Vec::new();
         if id(span).is_some() || action == Action::Create {
@@ -158,6 +159,8 @@ struct Destination<'a> {
     name: String,
     /// The messaging system, if another one has a destination with the same name.
     system: Option<String>,
+    /// The same for the virtual host or the cluster.
+    namespace: Option<String>,
     by_partition: bool,
     is_partial: bool,
     transfers: Vec<Transfer>,
@@ -166,6 +169,31 @@ struct Destination<'a> {
 impl Destination<'_> {
     fn of(&self, action: Action) -> impl Iterator<Item = &Transfer> + Clone {
         self.transfers.iter().filter(move |transfer| transfer.action == action)
+    }
+
+    /// Each virtual host or cluster has its own destination of this name.
+    fn extract_by_namespace(mut self, sent_anywhere: &BTreeSet<Value>, out: &mut Extraction) {
+        let named: BTreeSet<&String> = self.transfers.iter().filter_map(|one| one.namespace.as_ref()).collect();
+        if named.len() < 2 {
+            return self.extract(sent_anywhere, out);
+        }
+
+        let mut by_namespace: BTreeMap<Option<String>, Vec<Transfer>> = BTreeMap::new();
+        for transfer in std::mem::take(&mut self.transfers) {
+            by_namespace.entry(transfer.namespace.clone()).or_default().push(transfer);
+        }
+        let unplaced = by_namespace.remove(&None).into_iter().flatten().find(|one| one.action != Action::Process);
+
+        let first = out.drafts.len();
+        for (namespace, transfers) in by_namespace {
+            let (name, system) = (self.name.clone(), self.system.clone());
+            Destination { name, system, namespace, transfers, ..self }.extract(sent_anywhere, out);
+        }
+        if let Some(Transfer { span, .. }) = unplaced {
+            let keys = out.drafts[first..].iter().map(|draft| draft.operation.key.clone()).collect();
+            let reason = "it does not name its virtual host or cluster".to_owned();
+            out.doubts.push(DoubtedSpan { reaches_any_key: true, ..DoubtedSpan::unknown_state(span, keys, reason) });
+        }
     }
 
     /// `sent_anywhere`: the messages that were sent to any destination.
@@ -224,7 +252,11 @@ impl Destination<'_> {
     fn key(&self, partition: Option<&str>, group: Option<&str>) -> Value {
         let name = partition.map_or_else(|| self.name.clone(), |partition| format!("{}/{partition}", self.name));
         let group = group.map(|group| if group.is_empty() { "no group".to_owned() } else { format!("group {group}") });
-        let labels: Vec<String> = self.system.clone().filter(|_| !self.is_partial).into_iter().chain(group).collect();
+        let mut labels: Vec<String> = Vec::new();
+        if !self.is_partial {
+            labels.extend(self.system.iter().chain(&self.namespace).cloned());
+        }
+        labels.extend(group);
         Value::str(&if labels.is_empty() { name } else { format!("{name} ({})", labels.join(", ")) })
     }
 
@@ -263,7 +295,8 @@ impl Destination<'_> {
             let (function, input, output) =
                 if is_receive { ("dequeue", Value::Nil, id) } else { ("enqueue", id, Value::Nil) };
             if self.is_partial && is_receive {
-                let system = self.reader.messaging_system(span);
+                let mut system = self.reader.messaging_system(span);
+                system.extend(transfer.namespace.iter().map(|namespace| format!(" {namespace}")));
                 out.origins.push((
                     key.clone(),
                     Origin { domain: format!("{system} {}", transfer.group), ..Origin::default() },

@@ -82,7 +82,7 @@ impl Rule {
         if let Some(at) = (1..TEMPLATES.len()).find(|&at| convention.is_some() && templates[at].is_some()) {
             return Err((at, "the rule set that `f` names determines this field; remove it".to_owned()));
         }
-        let attribute = |(keys, text): &(String, String)| Ok((alternatives(keys), glob(text)?));
+        let attribute = |(keys, text): &(String, String)| Ok((with_other_names(keys), glob(text)?));
         Ok(Self {
             name: text.name.clone(),
             is_optional: text.is_optional,
@@ -169,6 +169,19 @@ fn kind(text: &str) -> Result<SpanKind, String> {
 
 pub(super) fn alternatives(keys: &str) -> Vec<String> {
     keys.split('|').map(|key| key.trim().to_owned()).collect()
+}
+
+/// The keys of a filter in all versions of the conventions, since a span that no rule takes is silently no operation.
+fn with_other_names(keys: &str) -> Vec<String> {
+    let mut all: Vec<String> = Vec::new();
+    let written = alternatives(keys);
+    let own = written.iter().map(|key| crate::semconv::bare_key(key).to_owned());
+    for name in own.chain(written.iter().flat_map(|key| crate::semconv::equivalent_names(key))) {
+        if !all.contains(&name) {
+            all.push(name);
+        }
+    }
+    all
 }
 
 fn parts(template: &str) -> Result<Vec<Part>, String> {

@@ -116,6 +116,7 @@ impl Privacy {
     pub fn hide_attributes(&self, names: &GlobSet) {
         if !names.is_empty() {
             self.configured.get_or_init(|| names.clone());
+            lock(&self.attributes).clear();
         }
     }
 
@@ -171,23 +172,26 @@ impl Privacy {
     }
 
     fn exposure(&self, name: &str) -> Exposure {
-        if self.shows_values {
-            Exposure::Public
-        } else if self.configured.get().is_some_and(|names| names.is_match(name)) {
-            Exposure::Private
-        } else {
-            self.about(name).exposure
-        }
+        if self.shows_values { Exposure::Public } else { self.about(name).exposure }
+    }
+
+    /// Whether the user hides an attribute under any of its names.
+    fn is_configured(&self, attribute: &str) -> bool {
+        let Some(hidden) = self.configured.get() else { return false };
+        let is_hidden = |name: &String| hidden.is_match(name);
+        semconv::names_of(attribute).iter().any(is_hidden)
     }
 
     fn about(&self, attribute: &str) -> AttributeRules {
+        let attribute = semconv::bare_key(attribute);
         let mut known = lock(&self.attributes);
         if let Some(rules) = known.get(attribute) {
             return *rules;
         }
 
         let source = if random::announces_id(attribute) { Source::Id } else { Source::Prose };
-        let rules = AttributeRules { exposure: Exposure::of(attribute), source };
+        let exposure = if self.is_configured(attribute) { Exposure::Private } else { Exposure::of(attribute) };
+        let rules = AttributeRules { exposure, source };
         if known.len() < MAX_CACHED {
             known.insert(attribute.to_owned(), rules);
         }
@@ -311,7 +315,9 @@ impl Privacy {
 
     /// The user may hide what analyses name, such as hosts and the messages of exceptions.
     fn learn_configured_values(&self, store: &SpanStore) {
-        let Some(names) = self.configured.get() else { return };
+        if self.configured.get().is_none() {
+            return;
+        }
         let of_resources = store.resources().iter().map(|resource| resource.attributes);
         let of_events = store.iter().flat_map(|span| span.events().map(|event| event.attributes));
         let rows = of_resources.chain(store.iter().map(StoredSpan::attributes)).chain(of_events);
@@ -320,7 +326,7 @@ impl Privacy {
         let quotes = &mut lock(&self.learned).quotes;
         for (key, value) in rows.flat_map(|rows| store.attributes().pairs(rows)) {
             if let Any::Str(value) = value
-                && *is_hidden.entry(key).or_insert_with(|| names.is_match(store.text(key)))
+                && *is_hidden.entry(key).or_insert_with(|| self.is_configured(store.text(key)))
             {
                 // Of an error with several lines, a finding quotes one.
                 let lines = store.text(value).lines().map(str::trim);

@@ -57,6 +57,7 @@ impl Privacy {
 
     /// To group by a field is to ask for its values, but not for the credentials among them.
     fn conceal_credentials(&self, field: &str, value: &mut Value) {
+        let field = crate::semconv::bare_key(field);
         let is_secret = is_credential(field) || is_environment(field);
         let shown = match &*value {
             Value::Null => return,

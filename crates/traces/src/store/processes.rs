@@ -102,6 +102,14 @@ impl SpanStore {
         if namespace != Sym::EMPTY {
             name = format!("{}/{name}", self.text(namespace));
         }
+
+        // The instances of a function have no host, and differ only in their id.
+        let process = &self.resources[self.process_identities()[resource].representative as usize];
+        if process.process().1 == Sym::EMPTY
+            && let Some(id) = values(self, process, &self.keys(semconv::CONTAINER)).find_map(|id| text(self, id))
+        {
+            name = format!("{name}@{}", self.text(id));
+        }
         name
     }
 

@@ -127,7 +127,11 @@ impl OutcomeFields {
             // Each is a success in OTLP, but 1 is not in gRPC, and HTTP clients write 0 if no response came.
             (Some(0 | 1), _) if is_code => {}
             (Some(2), _) if is_code => self.failure = Some(quoted(name, value)),
-            (Some(http @ 100..600), _) => self.response(name, HTTP, http),
+            (Some(http @ 100..600), _) => {
+                // A column whose 500 is a failure also says that its 200 is none.
+                self.denies_failure |= (200..400).contains(&http);
+                self.response(name, HTTP, http);
+            }
             (number, _) => match number.filter(|number| is_code && (3..=16).contains(number)).or(named) {
                 Some(grpc) if is_grpc_server_error(grpc) || is_code && !self.is_server => {
                     self.failure = Some(quoted(name, value));

@@ -2,6 +2,17 @@
 //!
 //! Each list holds the keys for one fact in order of precedence. Code that reads a fact takes the whole list,
 //! so that no analysis knows fewer spellings than another. A key with only one spelling need not be listed.
+//!
+//! These lists also have the keys of single libraries, and fallbacks. A key that a user names is read strictly by the conventions:
+//! `renamed` has their history, and `synonyms` finds a key's other names in it.
+
+mod renamed;
+mod synonyms;
+
+pub(crate) use renamed::{GRPC, NOT_RELATIONAL, Scope};
+pub(crate) use synonyms::{Conversion, Synonym, current_names, equivalent_names, synonyms, value_spellings};
+#[doc(hidden)]
+pub use synonyms::{EXACT, bare_key, names_of};
 
 /// The keys under which one fact may be recorded.
 pub type Spellings = &'static [&'static str];
@@ -15,7 +26,7 @@ pub const HOST: Spellings = &["host.name", "hostname", "host.id", "k8s.node.name
 /// The machine that runs a pod.
 pub const NODE: Spellings = &["k8s.node.name"];
 /// Ids that tell replicas apart without saying where they run.
-pub const CONTAINER: Spellings = &["container.id", "k8s.pod.uid", "faas.instance", "client-uuid"];
+pub const CONTAINER: Spellings = &["container.id", "k8s.pod.uid", "faas.instance.id", "faas.instance", "client-uuid"];
 /// The environment of a deployment.
 pub const ENVIRONMENT: Spellings = &["deployment.environment.name", "deployment.environment"];
 
@@ -55,6 +66,28 @@ pub const USER_AGENT: Spellings = &["user_agent.original", "http.user_agent"];
 pub const RPC_SYSTEM: Spellings = &["rpc.system.name", "rpc.system"];
 /// The status of an RPC, from the most specific key to the least.
 pub const RPC_STATUS: Spellings = &["rpc.grpc.status_code", "rpc.response.status_code", "rpc.status_code"];
+/// The method of a call of the Model Context Protocol.
+pub(crate) const MCP_METHOD: &str = "mcp.method.name";
+/// gRPC's names, by code. Connect has the same in lower case.
+pub(crate) const GRPC_NAMES: [&str; 17] = [
+    "OK",
+    "CANCELLED",
+    "UNKNOWN",
+    "INVALID_ARGUMENT",
+    "DEADLINE_EXCEEDED",
+    "NOT_FOUND",
+    "ALREADY_EXISTS",
+    "PERMISSION_DENIED",
+    "RESOURCE_EXHAUSTED",
+    "FAILED_PRECONDITION",
+    "ABORTED",
+    "OUT_OF_RANGE",
+    "UNIMPLEMENTED",
+    "INTERNAL",
+    "UNAVAILABLE",
+    "DATA_LOSS",
+    "UNAUTHENTICATED",
+];
 
 /// The database product, such as `postgresql`.
 pub const DB_SYSTEM: Spellings = &["db.system.name", "db.system"];
@@ -84,6 +117,14 @@ pub const MESSAGING_OPERATION: Spellings =
     &["messaging.operation.type", "messaging.operation", "messaging.operation.name"];
 /// The queue or topic.
 pub const DESTINATION: Spellings = &["messaging.destination.name", "messaging.source.name", "messaging.destination"];
+/// The part of a broker, or the cluster, within which the name of a destination is unique.
+pub(crate) const DESTINATION_NAMESPACE: Spellings = &[
+    "rabbitmq.vhost.name",
+    "kafka.cluster.id",
+    "messaging.kafka.cluster.id",
+    "rocketmq.namespace",
+    "messaging.rocketmq.namespace",
+];
 /// The partition of a topic.
 pub const PARTITION: Spellings = &[
     "messaging.destination.partition.id",
@@ -127,49 +168,10 @@ pub const CODE_FILE: Spellings = &["code.file.path", "code.filepath"];
 /// The line in that file.
 pub const CODE_LINE: Spellings = &["code.line.number", "code.lineno"];
 
-/// The facts for which a condition that uses one spelling is told about the others.
-const RENAMED: &[Spellings] = &[
-    ENVIRONMENT,
-    PEER_SERVICE,
-    SERVER_ADDRESS,
-    SERVER_PORT,
-    HTTP_METHOD,
-    HTTP_STATUS,
-    URL,
-    URL_PATH,
-    URL_SCHEME,
-    USER_AGENT,
-    RPC_SYSTEM,
-    RPC_STATUS,
-    DB_SYSTEM,
-    DB_OPERATION,
-    MESSAGING_SYSTEM,
-    MESSAGE_KEY,
-    MESSAGE_OFFSET,
-    ROUTING_KEY,
-    // Without the keys of single libraries.
-    &["db.namespace", "db.name"],
-    &["db.query.text", "db.statement"],
-];
-
 /// One name of a broker product, since producers and consumers may follow different versions of the conventions. It is the older
 /// one, which keys and fingerprints contain.
 pub(crate) fn messaging_system(name: &str) -> &str {
-    match name {
-        "aws.sqs" => "aws_sqs",
-        "azure.eventgrid" => "eventgrid",
-        "azure.eventhubs" => "eventhubs",
-        "gcp.pubsub" => "gcp_pubsub",
-        "azure.servicebus" => "servicebus",
-        _ => name,
-    }
-}
-
-/// Each renamed key with each of its other names.
-pub(crate) fn renamings<'a>() -> impl Iterator<Item = (&'a str, &'a str)> {
-    let pairs =
-        RENAMED.iter().flat_map(|keys| keys.iter().flat_map(move |key| keys.iter().map(move |other| (*key, *other))));
-    pairs.filter(|(key, other)| key != other)
+    renamed::BROKERS.iter().find(|spellings| spellings[0] == name).map_or(name, |spellings| spellings[1])
 }
 
 /// On a span by which a Redis hook says that its process is alive or has ended. It is no work of the application.
