@@ -34,7 +34,9 @@ fn steps(random: &mut Random, services: [&'static str; 2], traces: Option<u64>) 
         let version = 8 + random.below(4);
         let span = if random.chance(0.5) { span.with("key", key) } else { span.with("key", key.to_string()) };
         let trace = traces.map_or(id, |traces| 1 + random.below(traces));
-        Step { span: Sketch { trace, ..span.with("version", version) }, key, version }
+        // The steps of one trace are one request only if they share a root, which `judged` adds.
+        let parent = if traces.is_some() { 100 + trace } else { 0 };
+        Step { span: Sketch { trace, parent, ..span.with("version", version) }, key, version }
     });
     steps.collect()
 }
@@ -68,8 +70,10 @@ fn directly(steps: &[Step]) -> [bool; 9] {
 /// The answer and the detail of each rule, for a recording that begins long before the steps and outlasts all deadlines.
 fn judged(desk: &Desk, steps: &[Step], in_partitions: bool) -> Vec<(Answer, String)> {
     let last = Sketch::new(99, "last", 900 * MS + 1, 901 * MS).below(&steps[0].span);
-    let first = Sketch { trace: last.trace, ..Sketch::new(98, "first", MS + 1, 2 * MS) };
-    desk.record(&steps.iter().map(|step| step.span.clone()).chain([first, last]).collect::<Vec<_>>());
+    let with_roots = steps.iter().filter(|step| step.span.parent != 0).map(|step| step.span.trace);
+    let traces: BTreeSet<u64> = with_roots.chain([last.trace]).collect();
+    let firsts = traces.into_iter().map(|trace| Sketch { trace, ..Sketch::new(100 + trace, "first", MS + 1, 2 * MS) });
+    desk.record(&steps.iter().map(|step| step.span.clone()).chain(firsts).chain([last]).collect::<Vec<_>>());
     let text = "[traces]\ninputs = 'spans.jsonl'\n".to_owned()
         + &*RULES.map(|that| format!("[[expect]]\nthat = '{that}'\n")).concat();
     let plan = Plan::new(causet_gate::config::parse(&desk.join("causet.toml"), text).unwrap()).unwrap();

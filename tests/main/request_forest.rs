@@ -96,10 +96,10 @@ fn a_failed_job_raises_the_rate_of_jobs_and_of_its_service_but_not_of_requests()
 }
 
 #[test]
-fn a_batch_meets_a_deadline_only_with_a_step_in_time_for_each_message() {
+fn steps_that_do_not_link_to_their_messages_can_miss_a_deadline_but_not_meet_it() {
     let rule = r#"leads_to("order", "index", within = "2s")"#;
     for (delays_ms, exit) in
-        [(&[1, 3, 5][..], 0), (&[1], 3), (&[1, 3], 3), (&[1, 3, 5000], 3), (&[5000], 1), (&[4000, 5000, 6000], 1)]
+        [(&[1, 3, 5][..], 3), (&[1], 3), (&[1, 3], 3), (&[1, 3, 5000], 3), (&[5000], 1), (&[4000, 5000, 6000], 1)]
     {
         let orders = Orders::new();
         let batch = orders.batch("process");
@@ -109,8 +109,8 @@ fn a_batch_meets_a_deadline_only_with_a_step_in_time_for_each_message() {
 }
 
 #[test]
-fn jobs_that_do_not_name_their_messages_decide_what_all_of_them_do() {
-    for (charging_jobs, exit) in [(3, 0), (2, 3), (1, 3)] {
+fn jobs_that_do_not_name_their_messages_may_all_have_the_same_one() {
+    for charging_jobs in 1..=3 {
         let orders = Orders::new();
         let receive = orders.batch("receive");
         let jobs = Vec::from_iter((0..3).map(|at| orders.job(at).below(&receive)));
@@ -118,8 +118,8 @@ fn jobs_that_do_not_name_their_messages_decide_what_all_of_them_do() {
             Vec::from_iter((300..).zip(&jobs[..charging_jobs]).map(|(id, job)| step(id, "charge", job, 5 * MS)));
         let desk = orders.with(jobs.into_iter().chain(steps).chain([receive]));
 
-        desk.expect(r#"requires("order", "charge")"#).exits(exit);
-        desk.expect(r#"leads_to("order", "charge", within = "2s")"#).exits(exit);
+        desk.expect(r#"requires("order", "charge")"#).exits(3);
+        desk.expect(r#"leads_to("order", "charge", within = "2s")"#).exits(3);
         desk.expect(r#"before("auth", "charge")"#).exits(0);
     }
 }

@@ -25,6 +25,7 @@ mod measure;
 mod metrics;
 mod per_trace;
 mod precedence;
+mod replaced;
 mod requests;
 pub mod rules;
 mod seen;
@@ -34,6 +35,7 @@ pub mod suppress;
 mod tally;
 mod times;
 mod trace_duration;
+mod weights;
 
 pub use causet_traces::conditions::syntax;
 #[doc(hidden)]

@@ -1,9 +1,10 @@
 //! Which requests have the spans that meet a condition: how many certainly, and how many possibly.
 //!
 //! A tree of the forest has its own spans for certain. The steps of a batch are stored once, and don't say for which message they
-//! are. Each message is taken to have a step if the batch runs it at least as often as it has messages. A single step may serve all
-//! of them in bulk, or only the first, so it suffices only if incomplete traces are accepted.
+//! are. A batch may run a step twice for one message and never for another, and a single step may serve all of them in bulk, or
+//! only the first. So its steps suffice only if incomplete traces are accepted: one for each message, or a single one.
 
+use super::replaced::answer_of_all;
 use super::subject::Observed;
 use causet_report::statistics::sorted;
 use causet_traces::calls::{RequestForest, TreeOrigin};
@@ -21,7 +22,7 @@ pub(super) struct Matches<'a> {
     counts: Vec<TreeCounts>,
     /// The spans that may meet the condition in strays, and so in any request.
     pub in_strays: usize,
-    accepts_bulk_steps: bool,
+    trusts_batches: bool,
 }
 
 #[derive(Clone, Copy, Default)]
@@ -31,6 +32,8 @@ struct TreeCounts {
     is_received: bool,
     /// Its spans that are missing, or lack the data for the condition.
     unseen: usize,
+    /// The further matches that its summaries stand for.
+    replaced: usize,
     /// Whether it has received a job with a match, or a match has received one of its jobs.
     is_met_by_receive: bool,
     /// Its own spans, and those that the trees below it certainly have for it.
@@ -57,18 +60,32 @@ impl<'a> Matches<'a> {
                 None => undecided.push(span.index()),
             }
         }
-        Self::among(&met, &undecided, subject)
+
+        let mut counts = vec![TreeCounts::default(); subject.forest().trees().len()];
+        for (span, summary) in subject.summaries().all() {
+            let counts = &mut counts[subject.forest().tree_of(span)];
+            match answer_of_all(condition, store.span(span)) {
+                Some(true) => counts.replaced += summary.count - 1,
+                None if subject.counts_gaps() => counts.unseen += summary.count - 1,
+                _ => {}
+            }
+        }
+        Self::counted(&met, &undecided, counts, subject)
     }
 
     /// The same for spans that are already selected.
-    pub(super) fn among(met: &[usize], undecided: &[usize], subject: &Observed<'a>) -> Self {
+    pub(super) fn among(met: &[usize], subject: &Observed<'a>) -> Self {
+        Self::counted(met, &[], vec![TreeCounts::default(); subject.forest().trees().len()], subject)
+    }
+
+    /// `counts` has what summaries add.
+    fn counted(met: &[usize], undecided: &[usize], mut counts: Vec<TreeCounts>, subject: &Observed<'a>) -> Self {
         let (store, family, forest) = (subject.store, subject.family, subject.forest());
         let trees = forest.trees();
         let own = Lists::new(trees.len(), met.iter().map(|span| (forest.tree_of(*span) as u32, *span as u32)));
 
-        let mut counts = vec![TreeCounts::default(); trees.len()];
         for (at, tree) in trees.iter().enumerate() {
-            counts[at].least = own.of(at as u32).len();
+            counts[at].least = own.of(at as u32).len() + counts[at].replaced;
             counts[at].has_matching_root = own.of(at as u32).contains(&tree.root);
             counts[at].is_received = family.is_transport(store.span(tree.root as usize));
         }
@@ -81,7 +98,7 @@ impl<'a> Matches<'a> {
             missing.into_iter().for_each(|(tree, _)| counts[tree].unseen += 1);
         }
 
-        let mut matches = Self { forest, own, counts, in_strays: 0, accepts_bulk_steps: !subject.counts_gaps() };
+        let mut matches = Self { forest, own, counts, in_strays: 0, trusts_batches: !subject.counts_gaps() };
         matches.mark_receives(met, subject);
         matches.count_below();
         matches.count_above(subject.counts_gaps());
@@ -178,8 +195,8 @@ impl<'a> Matches<'a> {
     pub(super) fn has_step_for_each_message(&self, batch: usize) -> bool {
         let counts = self.counts[batch];
         let steps = counts.least - usize::from(counts.has_matching_root);
-        steps >= self.forest.trees()[batch].messages as usize
-            || steps == 1 && self.accepts_bulk_steps && !counts.is_received
+        let is_bulk_step = steps == 1 && !counts.is_received;
+        self.trusts_batches && (steps >= self.forest.trees()[batch].messages as usize || is_bulk_step)
     }
 
     /// The spans of a tree that certainly meet the condition.
@@ -193,7 +210,7 @@ impl<'a> Matches<'a> {
     }
 
     fn most_own(&self, tree: usize) -> usize {
-        self.own(tree).len() + self.counts[tree].unseen
+        self.own(tree).len() + self.counts[tree].replaced + self.counts[tree].unseen
     }
 
     /// How many a tree certainly has, with its jobs.
@@ -216,7 +233,10 @@ impl<'a> Matches<'a> {
 
     /// Whether the requests of a tree may have a match that is not among its [own](Self::own), strays aside.
     pub(super) fn may_have_others(&self, tree: usize) -> bool {
-        self.has_unseen(tree) || self.most_below(tree) > 0 || self.most_above(tree) > 0 || self.is_met_by_receive(tree)
+        self.most_own(tree) > self.own(tree).len()
+            || self.most_below(tree) > 0
+            || self.most_above(tree) > 0
+            || self.is_met_by_receive(tree)
     }
 
     /// Whether each of this many spans of a tree certainly has a match in its request.
@@ -226,8 +246,8 @@ impl<'a> Matches<'a> {
         counts.least > 0 && suffices || counts.is_met_above || counts.is_met_by_receive
     }
 
-    /// Whether some steps of a tree suffice for some others. In a batch, each needs one of its own.
+    /// Whether some steps of a tree suffice for some others. In a batch, nothing shows that they are for the same messages.
     pub(super) fn suffice(&self, tree: usize, steps: usize, others: usize) -> bool {
-        !self.forest.trees()[tree].is_batch() || steps >= others || steps == 1 && self.accepts_bulk_steps
+        !self.forest.trees()[tree].is_batch() || self.trusts_batches && (steps >= others || steps == 1)
     }
 }

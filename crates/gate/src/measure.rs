@@ -7,12 +7,14 @@ use super::per_trace::PerTrace;
 use super::seen::Seen;
 use super::subject::{Observed, arguments, selection};
 use super::tally::Count;
+use super::weights::Weights;
 use super::{attributes, latency, requests, service_calls};
 use crate::conditions::syntax::{Node, NodeKind, Operator, SyntaxError};
 use crate::conditions::{Condition, Names, condition};
 use crate::registry::suggest;
 use crate::statistics::weighted_quantile;
 use crate::store::StoredSpan;
+use causet_traces::calls::Sampling;
 
 pub(super) const METRICS: [(&str, Unit); 35] = [
     ("latency.min", Unit::Nanos),
@@ -82,7 +84,12 @@ pub(super) fn gather(
             let matches = Matches::of(&selection(call, arguments, names)?, subject);
             Seen::FirstOf(PerTrace::min(&matches, subject).map(Seen::PerTrace).into())
         }
-        ("traces.count", _) => Seen::Count(Count { all: store.len(), found: store.traces().len(), ..Count::default() }),
+        ("traces.count", _) => {
+            let sampling = Sampling::new(store);
+            let counts =
+                subject.family.roots().iter().map(|root| root.map_or(1, |root| sampling.item_count(root as usize)));
+            Seen::Count(Count { all: store.len(), found: counts.sum(), ..Count::default() })
+        }
         ("orphans.rate" | "orphans.count", _) => {
             count(subject.family.orphans(store).map(StoredSpan::index).collect(), 0)
         }
@@ -90,7 +97,14 @@ pub(super) fn gather(
         ("spans.count", _) => {
             let condition = arguments.first().map_or(Ok(Condition::All(Vec::new())), |one| condition(one, names))?;
             let met = store.iter().filter(|span| condition.meets(store, *span)).map(StoredSpan::index);
-            count(met.collect(), subject.unseen(&condition))
+            let weights = Weights::new(&condition, subject);
+            Seen::Count(weights.count(&Vec::from_iter(met), store.len(), subject.unseen(&condition)))
+        }
+        ("attribute.sum", _) => {
+            let mut numbers = attributes::gather(call, limit, subject, names)?;
+            // The spans that a sampler has dropped had numbers of their own.
+            numbers.count.unseen += usize::from(subject.counts_gaps() && Sampling::new(store).has_item_counts());
+            Seen::Numbers(numbers)
         }
         _ if name.starts_with("attribute.") => Seen::Numbers(attributes::gather(call, limit, subject, names)?),
         _ if name.starts_with("trace_duration.") => latency::with_jobs(limit, selected()?.as_ref(), subject),

@@ -6,8 +6,9 @@ use super::requests::serving_trees;
 use super::seen::Seen;
 use super::subject::Observed;
 use super::tally::{Count, Numbers, Rate};
+use super::weights::Weights;
 use causet_report::statistics::sorted;
-use causet_traces::calls::{EntryKind, Sampling, TreeOrigin};
+use causet_traces::calls::{EntryKind, TreeOrigin};
 use causet_traces::conditions::{Condition, Name};
 use causet_traces::store::StoredSpan;
 
@@ -29,7 +30,8 @@ pub(super) fn gather(
     let (store, all) = (subject.store, Condition::All(Vec::new()));
     let condition = selection.unwrap_or(&all);
     let is_of_all_services = selection.is_none() && limit.metric == "errors.rate";
-    let metric = CallMetric { limit, subject, unseen: subject.unseen(condition), is_of_all_services };
+    let weights = Weights::new(condition, subject);
+    let metric = CallMetric { limit, subject, weights, unseen: subject.unseen(condition), is_of_all_services };
 
     let selected = store.iter().filter(|span| condition.meets(store, *span));
     if !is_of_all_services && !matches!(condition, Condition::Named(Name::Service(_))) {
@@ -59,6 +61,7 @@ pub(super) fn gather(
 struct CallMetric<'a> {
     limit: &'a Limit,
     subject: &'a Observed<'a>,
+    weights: Weights<'a>,
     /// How many further spans may be calls.
     unseen: usize,
     /// Whether a call fails with any of its spans, so that the error rate is only 0 if nothing failed.
@@ -69,8 +72,8 @@ impl CallMetric<'_> {
     fn of(&self, calls: &Calls, undecided: &mut Vec<usize>) -> Seen {
         let name = &*self.limit.metric;
         if name == "calls.count" {
-            let count = Count::of(self.subject.store, &calls.certain, calls.certain.len(), self.unseen);
-            Seen::Count(Count { optional: calls.optional.len(), ..count })
+            let count = self.weights.count(&calls.certain, calls.certain.len(), self.unseen);
+            Seen::Count(Count { optional: self.weights.total(&calls.optional), ..count })
         } else if name.starts_with("latency.") {
             Seen::Numbers(self.latency(calls))
         } else {
@@ -88,7 +91,15 @@ impl CallMetric<'_> {
         let all = calls.certain.iter().chain(&calls.optional).map(|span| store.span(*span));
         let unseen = self.unseen + self.subject.count_open(all.filter(|span| !span.is_timed()));
         let optional = weighted(store, timed(&calls.optional));
-        Numbers { optional, ..numbers(self.limit, store, timed(&calls.certain), unseen) }
+
+        let mut single = timed(&calls.certain);
+        single.retain(|timed| self.subject.summaries().of(timed.span.index()).is_none());
+        let mut all = Numbers { optional, ..numbers(self.limit, store, single, unseen) };
+        let replaced = self.weights.replaced_durations(&calls.certain, self.limit);
+        if replaced.count.all > 0 {
+            all.merge(replaced);
+        }
+        all
     }
 
     /// The spans that pass a test, among those that can fail one of the calls.
@@ -124,16 +135,17 @@ impl CallMetric<'_> {
         undecided.extend(&unsure);
 
         if self.limit.metric != "errors.rate" {
-            let count = Count::of(store, &failures, calls.certain.len(), unseen + unsure.len());
-            return Seen::Count(Count { optional: calls.optional.iter().copied().filter(has_failed).count(), ..count });
+            let count = self.weights.count(&failures, calls.certain.len(), unseen + self.weights.total(&unsure));
+            let optional = Vec::from_iter(calls.optional.iter().copied().filter(has_failed));
+            return Seen::Count(Count { optional: self.weights.total(&optional), ..count });
         }
 
         let count = Count::of(store, &failures, calls.certain.len(), unseen);
         let mut rate = Rate { count, has_any: !calls.certain.is_empty(), ..Rate::default() };
-        let (sampling, serving) = (Sampling::new(store), serving_trees(subject));
+        let serving = serving_trees(subject);
         for (spans, is_certain) in [(&calls.certain, true), (&calls.optional, false)] {
             for call in spans {
-                let weight = sampling.weight(store.span(*call));
+                let weight = self.weights.of(*call);
                 let is_unsure = !has_failed(call) && maybe_failed.binary_search(call).is_ok();
                 if is_certain {
                     rate.all += weight;

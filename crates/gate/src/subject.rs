@@ -5,9 +5,10 @@ use crate::causal::CausalGraph;
 use crate::conditions::syntax::{Node, NodeKind, SyntaxError};
 use crate::conditions::{Condition, Name, Names, condition};
 use crate::outcome::{Answer, FailingValue, FailingValues, SpanRef};
+use crate::replaced::answer_of_all;
 use crate::store::{SpanStore, StoredSpan};
 use crate::times::RecordedTimes;
-use causet_traces::calls::RequestForest;
+use causet_traces::calls::{RequestForest, Summaries};
 use std::ops::Deref;
 
 /// The spans that expectations are evaluated on.
@@ -33,12 +34,17 @@ impl<'a> Observed<'a> {
         self.family.forest(self.store)
     }
 
+    pub(super) fn summaries(&self) -> &'a Summaries {
+        self.family.summaries(self.store)
+    }
+
     /// Whether what the traces lack can make a verdict unknown.
     pub(super) fn counts_gaps(&self) -> bool {
         self.missing.is_some()
     }
 
-    /// How many spans may meet a condition although they are not counted: missing ones, and those that lack the data.
+    /// How many spans may meet a condition although they are not counted: missing ones, those that lack the data, and
+    /// those that a summary has replaced.
     pub(super) fn unseen(&self, condition: &Condition) -> usize {
         let Some(missing) = self.missing else { return 0 };
 
@@ -46,7 +52,11 @@ impl<'a> Observed<'a> {
         if matches!(condition, Condition::Named(_)) {
             return missing;
         }
-        missing + self.store.iter().filter(|span| condition.answer(self.store, *span).is_none()).count()
+        let is_open = |span: usize| answer_of_all(condition, self.store.span(span)).is_none();
+        let replaced = self.summaries().all().filter(|(span, _)| is_open(*span)).map(|(_, summary)| summary.count - 1);
+        missing
+            + replaced.sum::<usize>()
+            + self.store.iter().filter(|span| condition.answer(self.store, *span).is_none()).count()
     }
 
     /// How many spans have not ended, if that matters.

@@ -121,7 +121,15 @@ pub(super) struct Numbers {
 }
 
 impl Numbers {
-    pub(super) fn merge(&mut self, other: Self) {
+    pub(super) fn merge(&mut self, mut other: Self) {
+        // Beside ranges, an exact number is a range too.
+        if !self.least.is_empty() || !other.least.is_empty() {
+            for exact in [&mut *self, &mut other].into_iter().filter(|numbers| numbers.least.is_empty()) {
+                exact.least.clone_from(&exact.ascending);
+                exact.most.clone_from(&exact.ascending);
+            }
+        }
+
         self.count.merge(other.count);
         self.sum += other.sum;
         self.slowest.merge(other.slowest);

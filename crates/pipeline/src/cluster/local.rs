@@ -48,6 +48,10 @@ impl Shuffle {
         Ok(Self { file: file.map_err(|error| failure(&folder, &error))?, folder, blocks: vec![Vec::new(); partitions] })
     }
 
+    pub(super) fn partitions(&self) -> usize {
+        self.blocks.len()
+    }
+
     pub(super) fn send(&mut self, blocks: Vec<(usize, Vec<u8>)>) -> Result<(), String> {
         blocks.into_iter().try_for_each(|(to, block)| self.write(to, &block)).map_err(|error| self.failure(&error))
     }

@@ -1,8 +1,10 @@
 //! Spans that do not fit into memory, in partitions by trace.
+//!
+//! Traces that are related to others are set apart, and follow in further partitions that keep each linked group together.
 
 use super::Task;
 use super::local::Shuffle;
-use super::traces::{Ties, by_trace, decode};
+use super::traces::{LinkedGroups, Ties, by_trace, decode};
 use crate::inputs::logs::WaitingLogs;
 use crate::inputs::pushdown::{Catalog, Scale};
 use crate::inputs::read::scan_until_failure;
@@ -10,7 +12,7 @@ use crate::{Context, Data, Done, Inputs};
 use causet_analyses::detect::Settings;
 use causet_report::outcome::InputAccount;
 use causet_traces::store::{SpanStore, Synopsis};
-use std::path::Path;
+use std::path::{Path, PathBuf};
 use std::sync::Arc;
 
 pub(crate) struct Partitions {
@@ -20,6 +22,8 @@ pub(crate) struct Partitions {
     logs: WaitingLogs,
     /// `None` if related traces may be apart.
     ties: Option<Ties>,
+    groups: LinkedGroups,
+    folder: PathBuf,
 }
 
 impl Partitions {
@@ -33,10 +37,14 @@ impl Partitions {
     ) -> Result<(Self, Data), String> {
         let mut shuffle = Shuffle::create(folder, count)?;
         let (mut synopsis, mut ties, mut pieces) = (catalog.synopsis.clone(), Ties::default(), 0);
+        let mut groups = LinkedGroups::default();
         let (mut data, rest) =
             scan_until_failure(&catalog.places, inputs, context, scale.partition_spans as usize, |piece| {
                 synopsis.merge(Synopsis::of(&piece));
-                settings.into_iter().for_each(|settings| ties.merge(&Ties::of(&piece, settings)));
+                if let Some(settings) = settings {
+                    ties.merge(&Ties::of(&piece, settings));
+                    groups.add(&piece);
+                }
                 pieces += 1;
                 shuffle.send(by_trace(&piece, (false, pieces, 0), &mut vec![0; count], context).0)
             })?;
@@ -45,7 +53,9 @@ impl Partitions {
         data.spans.set_synopsis(&synopsis);
         logs.add(&rest, context);
         logs.note_omitted(context);
-        Ok((Self { shuffle, count, synopsis, logs, ties: settings.map(|_| ties) }, data))
+        groups.finish();
+        let ties = settings.map(|_| ties);
+        Ok((Self { shuffle, count, synopsis, logs, ties, groups, folder: folder.to_owned() }, data))
     }
 
     /// Passes each partition to `take`, with its logs and the synopsis of all, and then the related traces. Counts duplicates and
@@ -80,15 +90,20 @@ impl Partitions {
         (inputs, context): (&Inputs, &Context),
         mut take: impl FnMut(SpanStore) -> Result<(), String>,
     ) -> Result<(), String> {
-        let mut related = Vec::new();
-        for number in (0..=self.count).take_while(|_| context.stopped().is_none()) {
-            context.at("partitions", Done::Items(number as u64, self.count as u64 + 1));
-            let is_last = number == self.count;
-            let blocks = if is_last { std::mem::take(&mut related) } else { self.shuffle.read(number)? };
+        let further = self.ties.as_ref().map_or(1, |ties| ties.related_partitions(self.count));
+        let (mut related, all) = (Shuffle::create(&self.folder, further)?, self.count + further);
+        for number in (0..all).take_while(|_| context.stopped().is_none()) {
+            context.at("partitions", Done::Items(number as u64, all as u64));
+            let is_related = number >= self.count;
+            let blocks = if is_related { related.read(number - self.count)? } else { self.shuffle.read(number)? };
+            if blocks.is_empty() && number > self.count {
+                continue;
+            }
+
             let read = decode(&Task { number, order: &[], blocks: &blocks, inputs, context, spill: None }, false, &[])?;
             drop(blocks);
             let spans = match &self.ties {
-                Some(ties) if !is_last => ties.set_apart(read, &mut related),
+                Some(ties) if !is_related => ties.set_apart(read, &self.groups, &mut related)?,
                 _ => read.store,
             };
             take(spans)?;

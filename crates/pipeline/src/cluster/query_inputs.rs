@@ -9,8 +9,10 @@ use crate::inputs::spill::{Demand, within_memory};
 use crate::traces::listing::TraceList;
 use crate::traces::query::{QueryOptions, QueryTally, query};
 use crate::{Context, Done, Inputs};
+use causet_analyses::detect::Settings;
 use causet_formats::traces::parquet::{Sweep, TraceBatch, WantedTraces};
 use causet_report::outcome::Report;
+use causet_traces::conditions::follows_links;
 use causet_traces::store::{SpanLogs, SpanStore, Synopsis, trace_key};
 use foldhash::HashSet;
 use std::path::PathBuf;
@@ -49,6 +51,9 @@ fn query_at(
     // Batches have a fixed size, so they are no way to use less memory.
     let is_repeated = context.attempt().is_some_and(|attempt| attempt.counts.is_some());
     let (filter, how) = (&options.filter, (inputs, scale, context));
+    // Neither batches nor a selection by the index keep linked traces together.
+    let needs_links = filter.trace.is_none() && options.parse()?.0.iter().any(follows_links);
+    let settings = needs_links.then(Settings::default);
     let mut damaged: Vec<PathBuf> = Vec::new();
     let data = loop {
         let Some(mut catalog) = Catalog::of(inputs, &damaged, context) else {
@@ -58,8 +63,9 @@ fn query_at(
             let near = catalog.indexed.iter().map(|file| file.spans_near(&[filter.period(catalog.synopsis.latest)]));
             filter.has_period() && near.sum::<u64>() <= 10 * scale.small_spans
         };
-        let may_sweep = !is_repeated && filter.trace.is_none() && catalog.indexed_spans() > catalog.other_spans();
-        let may_select = filter.narrows() && catalog.suits(filter, scale);
+        let may_sweep =
+            !is_repeated && !needs_links && filter.trace.is_none() && catalog.indexed_spans() > catalog.other_spans();
+        let may_select = !needs_links && filter.narrows() && catalog.suits(filter, scale);
         if may_sweep && !(may_select && is_few(&catalog)) && damaged.len() < MAX_ATTEMPTS {
             context.allow_repetition();
             context.attempt().into_iter().for_each(|mut attempt| attempt.has_spans = true);
@@ -81,7 +87,8 @@ fn query_at(
         if let Some(partitions) = catalog.partitions(how, &folder) {
             let mut tally = QueryTally::new(options)?;
             let add = |spans: &SpanStore| Ok(tally.add(spans, scale.exact_durations, context)?);
-            let (mut partitions, mut data) = super::Partitions::new((&catalog, partitions), how, &folder, None)?;
+            let (mut partitions, mut data) =
+                super::Partitions::new((&catalog, partitions), how, &folder, settings.as_ref())?;
             partitions.each((inputs, context), &mut data.inputs, add)?;
             return Ok(tally.finish(&data, scale.exact_durations, context)?);
         }

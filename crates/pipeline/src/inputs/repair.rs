@@ -19,7 +19,11 @@ pub(crate) fn repairs_of(repaired: &Repaired<'_>) -> Vec<Repair> {
             count(&|span| (1..span.start()).contains(&span.end())),
         ),
         if sampling.max_weight() > 1.0 {
-            let summary = "rates and percentiles are weighted by `ot=th`; counts are of recorded spans";
+            let summary = if sampling.has_item_counts() {
+                "rates, percentiles and the counts of expectations are weighted by `itemCount`"
+            } else {
+                "rates and percentiles are weighted by `ot=th`; counts are of recorded spans"
+            };
             ((Completeness::SAMPLING, summary), count(&|span| sampling.weight(span) > 1.0))
         } else {
             let spans = if sampling.is_sample(&repaired.store) { repaired.store.len() } else { 0 };

@@ -275,10 +275,23 @@ fn is_sending_parent(parent: StoredSpan<'_>, span: StoredSpan<'_>) -> bool {
 fn is_sender(family: &Family, linked: StoredSpan<'_>, handler: StoredSpan<'_>, has_sending_parent: bool) -> bool {
     match linked.kind() {
         // The client spans that send or settle a batch link to its messages too.
-        SpanKind::Producer if handler.kind() == SpanKind::Client => family.is_receive(handler),
+        SpanKind::Producer if handler.kind() == SpanKind::Client => {
+            family.is_receive(handler) || is_step_of_batch(family, handler)
+        }
         SpanKind::Producer => handler.kind() != SpanKind::Producer,
         _ => handler.kind() == SpanKind::Consumer && !has_sending_parent && linked.index() != handler.index(),
     }
+}
+
+/// Whether a call is made inside a batch, and not to its broker.
+fn is_step_of_batch(family: &Family, call: StoredSpan<'_>) -> bool {
+    let store = call.store();
+    let is_batch = |span: StoredSpan<'_>| span.kind() == SpanKind::Consumer && span.links().len() > 1;
+    let is_messaging = || {
+        let keys = store.keys(&[crate::semconv::MESSAGING_OPERATION, &["messaging.system"]].concat());
+        keys.into_iter().any(|key| call.attribute(key).is_some())
+    };
+    family.upwards(call).skip(1).take(super::call::FAR).any(is_batch) && !is_messaging()
 }
 
 /// The work that can't be followed, because one of its ends is not recorded. The counts of partitions merge.

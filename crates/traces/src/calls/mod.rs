@@ -14,6 +14,7 @@
 //!   which no span of the trace runs (`gaps.rs`).
 //! - A *job* handles a message, also in a linked trace (`continuations.rs`). A span that only receives or settles messages is no job
 //!   (`transport.rs`).
+//! - A span may stand for several: after sampling (`sampling.rs`), or as their *summary* (`summaries.rs`).
 //! - Spans inside a process are transparent (`reduction.rs`). Each failure, and each stretch of a request's time, belongs to
 //!   one of the others (`account.rs`).
 //!
@@ -51,6 +52,7 @@ mod retries;
 mod sampling;
 mod service_graph;
 mod shared_errors;
+mod summaries;
 mod table;
 mod timeouts;
 mod transport;
@@ -110,6 +112,8 @@ pub use request::RequestKinds;
 pub use sampling::Sampling;
 pub use service_graph::{ServiceCalls, ServiceGraph};
 #[doc(hidden)]
+pub use summaries::{Summaries, Summary};
+#[doc(hidden)]
 pub use timeouts::Departure;
 #[doc(hidden)]
 pub use unserved::UnservedCalls;
@@ -160,4 +164,5 @@ pub struct Family {
     idle_polls: OnceLock<Vec<bool>>,
     account: OnceLock<Account>,
     devices: OnceLock<Devices>,
+    summaries: OnceLock<Summaries>,
 }

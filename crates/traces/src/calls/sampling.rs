@@ -1,12 +1,13 @@
 //! How many requests a recorded span stands for.
 //!
 //! OpenTelemetry's probability samplers write their rejection threshold into the trace state, as `ot=th:…`. A span that was kept
-//! with the probability p has the *weight* 1/p.
+//! with the probability p has the *weight* 1/p. Application Insights states the weight itself, as the *item count* of a span.
 //!
 //! Comparisons (`diff` and root causes) thin out the traces until all requests of a kind had the same chance of being
 //! kept. If a sampler keeps all failures and a tenth of the other requests, they count a tenth of both.
 
 use super::Family;
+use super::summaries::whole_number;
 use crate::statistics::{grouped, quantiles, weighted_quantile};
 use crate::store::{Any, SpanStore, StoredSpan, Sym};
 use causet_checkers::order::Sort;
@@ -19,13 +20,26 @@ pub struct Sampling {
     by_state: HashMap<Sym, Option<f64>>,
     /// For spans that state no threshold: that of another span of their trace. Empty if no span states one.
     by_trace: Vec<f64>,
+    /// By span, if above 1.
+    item_counts: HashMap<usize, u32>,
 }
 
 impl Sampling {
+    /// The attribute in which the reader of Application Insights repeats `itemCount`. Under that name, an application may
+    /// count the items of a cart.
+    #[doc(hidden)]
+    pub const ITEM_COUNT_KEY: &str = "appinsights.item_count";
+
     /// O(spans).
     #[doc(hidden)]
     pub fn new(store: &SpanStore) -> Self {
         let mut sampling = Self::default();
+        if let Some(key) = store.key(Self::ITEM_COUNT_KEY) {
+            let counts = store.iter().filter_map(|span| Some((span.index(), whole_number(span, key)?)));
+            let counts = counts.map(|(span, count)| (span, u32::try_from(count).unwrap_or(u32::MAX)));
+            sampling.item_counts = counts.filter(|(_, count)| *count > 1).collect();
+            sampling.by_trace = vec![1.0; store.traces().len()];
+        }
         if !store.has_trace_states() {
             return sampling;
         }
@@ -44,7 +58,21 @@ impl Sampling {
     #[doc(hidden)]
     pub fn weight(&self, span: StoredSpan<'_>) -> f64 {
         let Some(of_trace) = self.by_trace.get(span.trace()) else { return 1.0 };
+        if let Some(count) = self.item_counts.get(&span.index()) {
+            return f64::from(*count);
+        }
         self.by_state.get(&span.trace_state()).copied().flatten().unwrap_or(*of_trace)
+    }
+
+    /// For how many spans a span says that it stands.
+    #[doc(hidden)]
+    pub fn item_count(&self, span: usize) -> usize {
+        self.item_counts.get(&span).map_or(1, |count| *count as usize)
+    }
+
+    #[doc(hidden)]
+    pub fn has_item_counts(&self) -> bool {
+        !self.item_counts.is_empty()
     }
 
     /// Whether a sampler has dropped traces. Those of Jaeger say so in tags of the root span, which give no weights.
@@ -66,7 +94,8 @@ impl Sampling {
     /// The largest weight; 1 if all spans were kept.
     #[doc(hidden)]
     pub fn max_weight(&self) -> f64 {
-        self.by_trace.iter().copied().fold(1.0, f64::max)
+        let item_counts = self.item_counts.values().map(|count| f64::from(*count));
+        self.by_trace.iter().copied().chain(item_counts).fold(1.0, f64::max)
     }
 
     /// By trace: its weight in an *even* sample, or 0 if it is not in it. There, all requests of one kind and group had the

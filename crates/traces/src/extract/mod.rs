@@ -49,7 +49,7 @@ use crate::calls::Sampling;
 use crate::calls::undecided::CONTRADICTION_KEY;
 use crate::semconv;
 use crate::statements::redis::FramingKeys;
-use crate::store::{Any, Rows, SpanStore, StatusCode, StoredSpan, Sym};
+use crate::store::{Any, Rows, SpanStore, StatusCode, StoredSpan, Sym, before_cut};
 use causet_checkers::history::{Completion, History, OPEN, Status, Value};
 use causet_checkers::vocabulary::operations::{is_observation, reads_keys};
 use extraction::Draft;
@@ -160,7 +160,8 @@ fn read(reader: &Reader<'_>, rules: &[Rule], scope: Scope, stream: Option<&mut S
     // Numbers show exactly what a sampler has dropped.
     let mut unnumbered =
         out.drafts.iter().map(|it| store.span(it.span)).filter(|span| reader.numbering.number(*span).is_none());
-    out.is_sampled = unnumbered.clone().any(|span| sampling.weight(span) > 1.0)
+    let summaries = crate::calls::Summaries::new(store);
+    out.is_sampled = unnumbered.clone().any(|span| sampling.weight(span) > 1.0 || summaries.of(span.index()).is_some())
         || unnumbered.next().is_some() && Sampling::is_sample_of_jaeger(store);
     if !is_partial {
         processes::keep_client_order(store, &mut out.drafts, |span| find(span, reader.process).is_some());
@@ -281,6 +282,10 @@ impl<'a> Reader<'a> {
         for span in store.iter() {
             let Some(reading) = self.reading(span, (rules, &mut sight), &mut out.conflict) else { continue };
             out.note_unread(self, span, rules);
+            let reading = match self.cut_attribute(span) {
+                Some(key) => SpanReading::Operation(Err(format!("Tempo has cut the value of {key}"))),
+                None => reading,
+            };
             match (first.insert((span.trace(), span.id()), span.index()), reading) {
                 // Exporters deliver at least once: a duplicate span is the same operation.
                 (Some(earlier), _) if same(store, store.span(earlier), span) => {}
@@ -514,6 +519,14 @@ impl<'a> Reader<'a> {
     fn may_be_operation(&self, span: StoredSpan<'_>) -> bool {
         find(span, self.input).or(find(span, self.output)).is_some()
             || (span.dropped()[0] > 0 && self.carriers.contains(&(span.service(), span.name())))
+    }
+
+    /// An attribute that the operation of a span may depend on, and whose end is not known. Different values would be equal.
+    fn cut_attribute(&self, span: StoredSpan<'_>) -> Option<&'a str> {
+        let store = self.store;
+        let is_cut = |value: &Any| matches!(value, Any::Str(text) if before_cut(store.text(*text)).is_some());
+        let cut = store.attributes().pairs(span.attributes()).filter(|(_, value)| is_cut(value));
+        cut.map(|(key, _)| store.text(key)).find(|key| key.starts_with("causet.") || find(span, self.function).is_none())
     }
 
     /// The key of an operation that a span has twice.

@@ -205,6 +205,9 @@ fn azure(record: &Value) -> Option<Value> {
     {
         attributes.set(key, get(record, &[name]));
     }
+    if let Some(count) = any(record, &["itemCount"]).and_then(magnitude).filter(|count| *count > 1.0) {
+        attributes.set(causet_traces::calls::Sampling::ITEM_COUNT_KEY, Value::Int(count as i64));
+    }
     span.set("attributes", attributes.into_value());
     Some(span.into_value())
 }

@@ -12,12 +12,14 @@
 //! traces. If the sample is not everything, the longest causal chain and the number of assumed edges are lower bounds.
 
 mod agreed;
+mod linked;
 mod questions;
 mod scatter;
 mod spans;
 mod tasks;
 
 pub(crate) use agreed::Job;
+pub(super) use linked::LinkedGroups;
 pub(super) use scatter::{Ties, by_trace};
 pub(super) use spans::decode;
 

@@ -1,6 +1,8 @@
 //! Sends spans to the partitions of their traces, and knows which traces must stay together.
 
+use super::linked::LinkedGroups;
 use super::spans::{Header, Received};
+use crate::cluster::local::Shuffle;
 use crate::cluster::splits::Split;
 use crate::{AnalyzeOptions, Context};
 use causet_analyses::detect::{Settings, consensus_services};
@@ -50,11 +52,22 @@ impl Ties {
         related_traces(read, |span| self.has_exact_order || self.consensus_services.contains(span.service_text()))
     }
 
-    /// The traces that stand alone. The others are added to `blocks`.
-    pub(in crate::cluster) fn set_apart(&self, read: Received, blocks: &mut Vec<Vec<u8>>) -> SpanStore {
-        let related = self.related_traces(&read);
-        blocks.push(read.block(|trace| related.contains(&trace)).0);
-        without(&related, read.store)
+    /// Among how many partitions the related traces can be divided, of `count` for all traces.
+    pub(in crate::cluster) fn related_partitions(&self, count: usize) -> usize {
+        if self.has_exact_order || !self.consensus_services.is_empty() { 1 } else { count }
+    }
+
+    /// The traces that stand alone. The others are sent to the partitions of their groups.
+    pub(in crate::cluster) fn set_apart(
+        &self,
+        read: Received,
+        groups: &LinkedGroups,
+        shuffle: &mut Shuffle,
+    ) -> Result<SpanStore, String> {
+        let (related, count) = (self.related_traces(&read), shuffle.partitions() as u64);
+        let home = |trace: u64| related.contains(&trace).then(|| (mixed(groups.leader(trace)) % count) as usize);
+        shuffle.send(read.blocks(home))?;
+        Ok(without(&related, read.store))
     }
 }
 

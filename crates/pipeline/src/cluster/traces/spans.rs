@@ -49,9 +49,27 @@ impl Received {
         let traces: Vec<bool> = self.store.traces().iter().map(|id| is_wanted(trace_key(*id))).collect();
         let spans: Vec<usize> =
             self.store.iter().filter(|span| traces[span.trace()]).map(|span| span.index()).collect();
+        (self.block_of(&spans, &mut Slicer::new(&self.store)), spans.len() as u64)
+    }
+
+    /// A block for each partition to which `home` sends the keys of some traces.
+    pub(super) fn blocks(&self, home: impl Fn(u64) -> Option<usize>) -> Vec<(usize, Vec<u8>)> {
+        let homes = Vec::from_iter(self.store.traces().iter().map(|id| home(trace_key(*id))));
+        let mut parts: BTreeMap<usize, Vec<usize>> = BTreeMap::new();
+        for span in self.store.iter() {
+            if let Some(home) = homes[span.trace()] {
+                parts.entry(home).or_default().push(span.index());
+            }
+        }
+
+        let mut slicer = Slicer::new(&self.store);
+        parts.into_iter().map(|(home, spans)| (home, self.block_of(&spans, &mut slicer))).collect()
+    }
+
+    fn block_of(&self, spans: &[usize], slicer: &mut Slicer<'_>) -> Vec<u8> {
         let ordinals = spans.iter().map(|span| self.ordinals[*span]).collect();
         let header = Header { is_reference: self.is_reference, ordinals, ..Header::default() };
-        (header.block(&self.store, Slicer::new(&self.store).slice(&spans)), spans.len() as u64)
+        header.block(&self.store, slicer.slice(spans))
     }
 
     /// Its spans and links, as the sender has counted them.

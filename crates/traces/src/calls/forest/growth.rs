@@ -111,8 +111,11 @@ impl<'a> Growth<'a> {
         let Some((&first, others)) = tops.split_first() else { return };
         let others = Vec::from_iter(others.iter().copied().filter(|other| !self.is_linked(*other)));
 
-        // In a trace with the jobs of several requests, a span without a parent may belong to any of them.
-        if strangers > 0 || family.is_transport(first) {
+        // A client that reuses its trace id gives the trace a root for each request.
+        let has_second_root = others.iter().any(|other| other.parent() == 0) && !family.idle_polls(store)[trace];
+
+        // In a trace with several requests, or with their jobs, an orphan may belong to any of them.
+        if strangers > 0 || has_second_root || family.is_transport(first) {
             let first = Some(first).filter(|first| !self.is_linked(*first));
             self.place_apart(first.into_iter().chain(others));
             return;

@@ -16,6 +16,8 @@
 //! - a job whose sender is not recorded. If its link was dropped or has no context, it is a *stray*, and may belong to any request;
 //! - an idle poll, or a span that settles messages.
 //!
+//! Each root of a trace begins a request of its own.
+//!
 //! `growth` builds the trees, and `entries` decides which spans are the calls of their services.
 
 #![allow(missing_docs, reason = "no type of this module is part of the API")]
@@ -132,6 +134,14 @@ impl RequestForest {
                 && !family.is_transport(parent)
         };
         span.kind() == SpanKind::Consumer && !family.upwards(span).nth(1).is_some_and(is_layer)
+    }
+
+    /// Whether a span links to a message whose sender is not known, or is only known by its trace.
+    pub fn has_unknown_sender(&self, family: &Family, span: StoredSpan<'_>) -> bool {
+        let Some(jobs) = family.continuations(span.store()) else { return false };
+        let at = span.index();
+        let has_lost_links = self.trees[self.tree_of(at)].root as usize == at && jobs.lost_links(at).count() > 0;
+        has_lost_links || self.above(at).iter().any(|above| jobs.is_stand_in(at, *above as usize))
     }
 
     /// The first spans of the requests. A job whose request is not recorded stands for it.
