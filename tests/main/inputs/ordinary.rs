@@ -292,7 +292,7 @@ fn ids_of_any_spelling_are_proposed_and_an_uneven_first_row_is_named() {
 fn truncated_utf_16_is_an_error_at_its_end() {
     let [mut text, ..] = as_editors_save("[traces]\ninputs = []");
     text.pop();
-    Desk::with(&[("causet.toml", text)]).run("gate").exits(2).warns("line 2, column 12: unclosed array");
+    Desk::with(&[("causet.toml", text)]).run("gate").exits(2).warns("byte 20: invalid UTF-8");
 }
 
 #[test]
