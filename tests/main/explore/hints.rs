@@ -276,25 +276,22 @@ fn the_number_of_any_finding_is_explained() {
 }
 
 #[test]
-fn a_condition_on_one_name_of_an_attribute_is_told_of_the_other() {
+fn a_condition_on_one_name_of_an_attribute_sees_the_other() {
     let [old, new] = ["http.status_code", "http.response.status_code"];
     let spans = requests(6).into_iter().zip([(old, 200), (new, 404)].repeat(6));
     let desk = recorded(&spans.map(|(span, (key, code))| span.with(key, code)).collect::<Vec<_>>());
     let [by_old, by_new] = [old, new].map(|key| format!("attribute('{key}')>=400"));
 
     for input in ["spans.jsonl", "spans.parquet"] {
-        desk.run(&format!("query {input} --where {by_old}")).exits(4).says(new).says("another name");
-        desk.run(&format!("query {input} --where ({by_old})or({by_new})"))
-            .exits(0)
-            .says("6 of 12 spans")
-            .omits("another name");
+        for condition in [&by_old, &by_new, &format!("({by_old})or({by_new})")] {
+            desk.run(&format!("query {input} --where {condition}")).exits(0).says("6 of 12 spans");
+        }
+        desk.run(&format!("query {input} --where attribute('exact:{old}')>=400")).exits(4);
     }
     for verb in ["analyze spans.jsonl", "diff spans.jsonl spans.parquet"] {
-        let text = desk.run(&format!("{verb} --where attribute('{old}')>=200")).exits(0).says(new).text;
-        assert_eq!(text.matches("another name").count(), 1, "{text}");
+        desk.run(&format!("{verb} --where {by_old}")).exits(0);
     }
-    let gate = desk.gate(&format!("[[expect]]\nthat = \"spans.count({by_old}) == 0\""));
-    assert!(gate.code == 0 && gate.text.contains(new), "{}", gate.text);
+    desk.gate(&format!("[[expect]]\nthat = \"spans.count({by_old}) == 0\"")).exits(1);
 }
 
 #[test]
