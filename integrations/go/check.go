@@ -20,7 +20,7 @@ type TestingT interface {
 // AssertHolds ends the test with the error of [Recorder.Check], if there is one. It logs the warnings of a history
 // that holds. Under `causet gate --run`, a failure reaches the reports of the gate too.
 //
-// With "--config" among the flags, it also passes if the baseline and the suppressions of that causet.toml accept every
+// With "--config" among the flags, it also passes if the suppressions of that causet.toml accept every
 // violation. They know the history by the name of the test.
 func (r *Recorder) AssertHolds(t TestingT, flags ...string) {
 	t.Helper()

@@ -117,6 +117,9 @@ fn the_command_reads_faults_promises_and_documents() {
     let counts = "fault 1, kill the primary: 0 operations succeeded during it, and 5 after it";
     record(4, 2).run("check h.jsonl").exits(0).says(counts);
     record(3, 2).run("check h.jsonl").exits(3).says("untested-fault");
+    let converted = record(3, 2);
+    converted.run("convert h.jsonl --to jsonl=copy.jsonl").exits(0);
+    converted.run("check copy.jsonl").exits(3).says("untested-fault");
     let report = record(4, 1).run("check h.jsonl --json").exits(1).json();
     let results = report["results"].as_array().unwrap();
     let violated = results.iter().find(|result| result["verdict"] == "violated").unwrap();

@@ -1,4 +1,5 @@
-//! The faults that a test has marked, and the rule that says whether a fault was tested. `causet run` follows it too.
+//! The faults that a test has marked, and whether each was tested. `causet run` shares [`FaultTally`], and has rules of its own for
+//! a system that does not recover.
 
 use super::{History, OPEN, Status};
 use crate::order::Sort;

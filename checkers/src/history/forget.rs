@@ -1,8 +1,6 @@
 //! Takes wrong results out of a history, so that a check can find what they hide. That never adds a violation.
 
 use super::{Action, History, OPEN, Status, Value, parts, ties};
-use crate::vocabulary::fields::CONDITION;
-use crate::vocabulary::is_among;
 
 impl History {
     /// Forgets the outcomes of some successful operations, as if they had timed out.
@@ -57,34 +55,12 @@ impl History {
         has_changed
     }
 
-    /// Lets a conditional write take effect whatever the key held. Returns whether it had a condition.
-    #[doc(hidden)]
-    pub fn forget_condition(&mut self, index: u32) -> bool {
-        let is_swap = self.function(index as usize) == "cas";
-        let write = self.functions.find("put").or(self.functions.find("write"));
-        let is_change = is_swap || matches!(self.function(index as usize), "put" | "write" | "delete");
+    /// Gives an operation that is no transaction another function or other values. Its times and its status stay.
+    pub(crate) fn restate(&mut self, index: u32, function: u32, input: Value, output: Value) {
         let operation = &mut self.all[index as usize];
-        if !is_change || operation.status == Status::Fail || operation.output == Value::Bool(false) {
-            return false;
-        }
-
-        if let Value::Map(fields) = &operation.input {
-            let is_condition = |name: &Value| name.as_str().is_some_and(|name| is_among(name, CONDITION));
-            if !fields.iter().any(|(name, value)| is_condition(name) && !value.is_nil()) {
-                return false;
-            }
-            let field = |(name, value): &(Value, Value)| {
-                (name.clone(), if is_condition(name) { Value::Nil } else { value.clone() })
-            };
-            operation.input = Value::map(fields.iter().map(field));
-            return true;
-        }
-
-        let (true, Some(write), Some((_, new))) = (is_swap, write, operation.input.as_pair()) else { return false };
-        (operation.function, operation.input) = (write, new.clone());
-        // The result of a `cas` would mean something else for a plain write.
-        self.forget_outcomes([index]);
-        true
+        operation.function = function;
+        operation.input = input;
+        operation.output = output;
     }
 
     /// The keys for which the result of a listing or a `multi-get` says nothing.

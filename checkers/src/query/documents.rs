@@ -4,8 +4,8 @@
 use super::Prepared;
 use crate::history::{Operation, Value};
 use crate::models::{Options, wrapped_value};
-use crate::vocabulary::fields::{CONDITION, CONTENT, VERSION};
-use crate::vocabulary::{named, parts};
+use crate::vocabulary::fields::{CONDITION, CONTENT, IF_NONE_MATCH, VERSION};
+use crate::vocabulary::{has_condition, parts};
 use std::collections::{BTreeMap, BTreeSet};
 
 /// Removes a value, and all that it contains. Readers have limited the depth.
@@ -63,11 +63,12 @@ impl Prepared<'_> {
 }
 
 fn written_document<'o>(check: &Prepared<'_>, function: &str, op: &'o Operation) -> Option<&'o Value> {
-    let is_guarded = |input| named(input, CONDITION).or(named(input, VERSION)).is_some();
     let unwraps = Options(&check.options).get("inputs").and_then(Value::as_str) == Some("wrapped");
     let value = match (check.entry.id, function, op.input.as_pair()) {
         ("versioned-kv", _, Some((Value::Nil, _))) => return None,
-        ("versioned-kv", ..) if is_guarded(&op.input) => parts(&op.input, [CONTENT, CONDITION, VERSION])?[0]?,
+        ("versioned-kv", ..) if has_condition(&op.input) => {
+            parts(&op.input, [CONTENT, CONDITION, VERSION, IF_NONE_MATCH])?[0]?
+        }
         ("versioned-kv", "put" | "write", _) if unwraps => wrapped_value(&op.input).unwrap_or(&op.input),
         (_, "cas", pair) => pair?.1,
         (_, "put" | "write", _) => &op.input,

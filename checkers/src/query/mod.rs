@@ -5,6 +5,7 @@ mod ambiguities;
 mod anomalies;
 mod clocks;
 mod collections;
+mod conditions;
 mod custom;
 mod decide;
 mod digested;

@@ -122,20 +122,35 @@ fn stays_empty(check: &Prepared<'_>) -> bool {
 
     // A delete tests something if its key is known to have had a value.
     let options = Options(&check.options);
-    let starts_empty = ["initial", "contents"].iter().all(|name| is_empty(&options.value(name)));
+    let has_no_old_value = ["initial", "contents"].iter().all(|name| is_empty(&options.value(name)));
     let is_idle_step = |step: &Value| match parts(step) {
         Some((Action::Read, _, value)) => is_nothing(value),
-        Some((Action::Write, _, Value::Nil)) => starts_empty,
+        Some((Action::Write, _, Value::Nil)) => has_no_old_value,
         _ => false,
     };
 
-    let finds_nothing = |(index, op): (u32, &Operation)| match history.function(index as usize) {
-        _ if history.steps().of(index as usize).is_some() => steps(op).unwrap_or_default().iter().all(is_idle_step),
-        _ if refused.contains(&index) => true,
-        "delete" | "delete-range" | "multi-delete" if starts_empty => {
-            is_empty(&op.output) || is_acknowledgment(&op.output) || is_http_status(&op.output)
+    // A `multi-get` may repeat its keys.
+    let has_only_absent_keys = |output: &Value| match output {
+        Value::Map(pairs) => pairs.iter().all(|(_, value)| is_nothing(value)),
+        Value::List(items) => items.iter().all(|item| is_nothing(item.as_pair().map_or(item, |(_, value)| value))),
+        other => is_nothing(other),
+    };
+
+    let finds_nothing = |(index, op): (u32, &Operation)| {
+        if history.steps().of(index as usize).is_some() {
+            return steps(op).unwrap_or_default().iter().all(is_idle_step);
         }
-        _ => is_nothing(&op.output) && check.model.cold().only_reads(history, index).unwrap_or(false),
+        if refused.contains(&index) {
+            return true;
+        }
+
+        match history.function(index as usize) {
+            "delete" | "delete-range" | "multi-delete" if has_no_old_value => {
+                is_empty(&op.output) || is_acknowledgment(&op.output) || is_http_status(&op.output)
+            }
+            "multi-get" => has_only_absent_keys(&op.output),
+            _ => is_nothing(&op.output) && check.model.cold().only_reads(history, index).unwrap_or(false),
+        }
     };
     let mut returned = returned(check).peekable();
     returned.peek().is_some() && returned.all(finds_nothing)

@@ -18,9 +18,10 @@ pub(super) fn judge(history: &History, query: &Query<'_>) -> Result<(), String> 
     let assumption = renamed.as_ref().map(|(_, assumption)| assumption.as_str());
     let history = renamed.as_ref().map_or(history, |(renamed, _)| renamed);
 
-    let finding = match history.declares_promises() {
-        true => each_promise(history, query, assumption)?,
-        false => one_property(history, query, assumption)?,
+    let finding = if history.declares_promises() {
+        each_promise(history, query, assumption)?
+    } else {
+        one_property(history, query, assumption)?
     };
     match finding {
         Finding::Holds => history.untested_fault().map_or(Ok(()), Err),

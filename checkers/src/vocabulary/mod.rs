@@ -28,6 +28,17 @@ pub(crate) fn named<'v>(map: &'v Value, known: &[&str]) -> Option<&'v Value> {
     pairs.iter().find(|(name, _)| name.as_str().is_some_and(|name| is_among(name, known))).map(|(_, value)| value)
 }
 
+/// Whether a field in the input of a change states its condition, in a store with versions.
+pub(crate) fn is_condition(name: &Value) -> bool {
+    let lists = [fields::CONDITION, fields::VERSION, fields::IF_NONE_MATCH];
+    name.as_str().is_some_and(|name| lists.iter().any(|known| is_among(name, known)))
+}
+
+/// Whether an input has such a field.
+pub(crate) fn has_condition(input: &Value) -> bool {
+    matches!(input, Value::Map(pairs) if pairs.iter().any(|(name, _)| is_condition(name)))
+}
+
 /// The fields of a map, one for each list of names. `None` if it has any other field, which would be ignored.
 pub(crate) fn parts<'v, const N: usize>(map: &'v Value, known: [&[&str]; N]) -> Option<[Option<&'v Value>; N]> {
     let Value::Map(pairs) = map else { return None };

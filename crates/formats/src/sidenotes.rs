@@ -109,10 +109,6 @@ impl Sidenotes {
         let time = field(pairs, "call").or(field(pairs, "time")).and_then(Value::as_int);
         let (Some(process), Some(time)) = (text("process"), time) else { return };
         if process.contains("nemesis") {
-            // A fault that a recorder has marked is in the history itself.
-            if field(pairs, "call").is_some() {
-                return;
-            }
             return self.add_nemesis(
                 &text("f").unwrap_or_default(),
                 field(pairs, "value").unwrap_or(&Value::Nil),

@@ -139,7 +139,7 @@ impl Suppression {
         !self.anomalies.is_empty()
     }
 
-    /// No release that called a lost update a stale read had lists of anomalies.
+    /// A list accepts no former id but `no-valid-order`.
     fn accepts(&self, anomaly: &AnomalyIds) -> bool {
         let may_be_former = |id: &str| self.anomalies.len() == 1 || id == AnomalyName::NoValidOrder.id();
         self.anomalies.iter().any(|id| if may_be_former(id) { anomaly.include(id) } else { anomaly.may_be(id) })

@@ -75,7 +75,7 @@ pub(in crate::cli) struct Arguments {
     #[arg(long, value_name = "TIME", allow_hyphen_values = true)]
     until: Option<Moment>,
     /// For the assertion in this test: pass the violations that the baseline and the suppressions of --config accept
-    #[arg(long, value_name = "TEST", requires = "config")]
+    #[arg(long, value_name = "TEST", requires = "config", conflicts_with_all = ["exit_zero", "inconclusive", "allow_empty"])]
     pub(super) assertion: Option<String>,
     #[command(flatten)]
     pub(super) configuration: args::Configuration,

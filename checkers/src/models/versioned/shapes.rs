@@ -3,9 +3,9 @@
 use crate::history::Value;
 use crate::models::values::{bad_input, bad_output, unknown_function};
 use crate::models::{Call, Unsupported, was_there};
-use crate::vocabulary::fields::{APPLIED, CONDITION, CONTENT, ERROR_PART, FOUND, STORED, VERSION};
+use crate::vocabulary::fields::{APPLIED, CONDITION, CONTENT, ERROR_PART, FOUND, IF_NONE_MATCH, STORED, VERSION};
 use crate::vocabulary::outcomes::{MISMATCH, is_acknowledgment, looks_like_error};
-use crate::vocabulary::{is_among, is_unset, named, parts};
+use crate::vocabulary::{has_condition, is_among, is_unset, named, parts};
 
 /// What a pair in a result is.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
@@ -80,6 +80,25 @@ fn condition(expected: Option<&Value>) -> Condition {
         Some(Value::Int(0)) => Condition::Absent,
         Some(any) if any.as_str() == Some("*") => Condition::Present,
         Some(version) => Condition::Version(version),
+    }
+}
+
+/// The input of a change with a condition.
+struct Guarded<'v> {
+    /// `None` in a delete, and beside two versions, of which it is unclear which one is expected.
+    value: Option<&'v Value>,
+    condition: Condition,
+}
+
+impl<'v> Guarded<'v> {
+    fn of(input: &'v Value) -> Option<Self> {
+        let [value, expected, own, none_match] = parts(input, [CONTENT, CONDITION, VERSION, IF_NONE_MATCH])?;
+        let condition = match (version(none_match), condition(expected.or(own))) {
+            (None, condition) => condition,
+            (Some(any), Condition::None) if any.as_str() == Some("*") => Condition::Absent,
+            _ => return None,
+        };
+        Some(Self { value: if expected.and(own).is_none() { value } else { None }, condition })
     }
 }
 
@@ -165,14 +184,14 @@ impl Layout {
             Some((Value::Nil, rest)) if self == Self::VersionFirst => rest,
             _ => call.input,
         };
-        let has_condition = named(input, CONDITION).or(named(input, VERSION)).is_some();
-        let fields = parts(input, [CONTENT, CONDITION, VERSION]).filter(|_| has_condition);
-        match (call.function, fields) {
-            ("delete", Some([_, expected, own])) => Ok((None, condition(expected.or(own)))),
+        let has_condition = has_condition(input);
+        let guarded = if has_condition { Guarded::of(input) } else { None };
+        match (call.function, guarded) {
+            ("delete", Some(guarded)) => Ok((None, guarded.condition)),
             ("delete", None) if input.is_nil() => Ok((None, Condition::None)),
             ("delete", None) => Err(bad_input(call, "null or {if-version}")),
-            ("put" | "write" | "cas", Some([Some(value), expected, own])) if expected.and(own).is_none() => {
-                Ok((Some(value.clone()), condition(expected.or(own))))
+            ("put" | "write" | "cas", Some(Guarded { value: Some(value), condition })) => {
+                Ok((Some(value.clone()), condition))
             }
             ("put" | "write", _) if !has_condition && (!input.is_nil() || call.output.is_some()) => {
                 Ok((Some(input.clone()), Condition::None))

@@ -8,10 +8,10 @@ use super::shapes::{Condition, Layout, Op, Outcome, version, wrapped_value};
 use crate::history::{History, Operation, Status, Value};
 use crate::models::Options;
 use crate::specification::call;
-use crate::vocabulary::fields::{CONDITION, CONTENT, COUNTS, TAGS, VERSION};
-use crate::vocabulary::named;
+use crate::vocabulary::fields::{CONDITION, CONTENT, COUNTS, IF_NONE_MATCH, TAGS, VERSION};
 use crate::vocabulary::outcomes::is_http_status;
 use crate::vocabulary::ranges::LISTED_KEY;
+use crate::vocabulary::{has_condition, named};
 use std::collections::{BTreeMap, BTreeSet};
 
 /// What the operations of a history show of its versions.
@@ -74,9 +74,8 @@ fn layout(history: &History) -> Layout {
 /// shows that it is a document.
 fn has_wrapped_inputs(history: &History, layout: Layout) -> bool {
     let inputs = || with_names(history, &["put", "write", "cas"]).map(|op| &op.input);
-    let is_conditional = |input: &Value| named(input, CONDITION).or(named(input, VERSION)).is_some();
     let failures = history.failures().iter().map(|op| &op.input);
-    if !inputs().any(|input| wrapped_value(input).is_some()) || !inputs().chain(failures).any(is_conditional) {
+    if !inputs().any(|input| wrapped_value(input).is_some()) || !inputs().chain(failures).any(has_condition) {
         return false;
     }
 
@@ -110,10 +109,10 @@ impl VersionSurvey {
             let written: BTreeSet<_> = changes().map(|op| (&op.key, of(op))).collect();
             reads().any(|op| !op.output.is_nil() && written.contains(&(&op.key, &op.output)))
         };
-        let has_condition = |op: &Operation| named(&op.input, CONDITION).is_some();
-        if changes().any(has_condition) {
+        let is_conditional = |op: &Operation| named(&op.input, CONDITION).or(named(&op.input, IF_NONE_MATCH)).is_some();
+        if changes().any(is_conditional) {
             let read: BTreeSet<&Value> = reads().take(100).map(|read| &read.output).collect();
-            return !changes().any(|op| has_condition(op) && read.contains(&op.input));
+            return !changes().any(|op| is_conditional(op) && read.contains(&op.input));
         }
         if layout(history) != Layout::Fields {
             let is_stored = changes().all(|op| op.input.as_list().is_none()) && is_read_as_written(|op| &op.output);

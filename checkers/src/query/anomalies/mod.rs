@@ -110,11 +110,12 @@ pub(super) fn add_conclusion(
     // The name of a cycle behind a seeding transaction gives way to that of a stale read, which baselines may have.
     let is_settled = defined.is_some() || has_name && !object.is_seeded();
     let newly_named = if is_settled { None } else { entangled::anomaly(check, &object) };
-    let (newly_named, alternative) = newly_named.map(|named| (named.conclusion, named.alternative)).unzip();
-    let renamed = newly_named.or_else(|| match check.is_store() {
-        true => entangled::lost_update_in_store(check, &object, defined.as_ref()?),
-        false => object.as_lost_update(defined.as_ref()?),
-    });
+    let (renamed, alternative) = match (newly_named, &defined) {
+        (Some(named), _) => (Some(named.conclusion), named.alternative),
+        (None, Some(found)) if check.is_store() => (entangled::lost_update_in_store(check, &object, found), None),
+        (None, Some(found)) => (object.as_lost_update(found), None),
+        (None, None) => (None, None),
+    };
     let former_mark = renamed.as_ref().map(|renamed| renamed.formerly(defined.as_ref().unwrap_or(&stated).name()));
     let mut defined = renamed.or(defined);
     let has_context = !check.has_transactions() && check.custom.is_none();
@@ -145,7 +146,7 @@ pub(super) fn add_conclusion(
     example.wrong_keys = wrong_keys;
     if is_defined {
         example.because.retain(|step| step.kind != "anomaly");
-        example.because.extend(alternative.flatten());
+        example.because.extend(alternative);
         example.because.extend(former_mark.flatten());
         example.because.push(conclusion.step());
     } else {

@@ -12,7 +12,7 @@ use crate::verdict::Conclusion;
 use std::cmp::Reverse;
 
 /// Each write that is tried costs a search.
-const MAX_WRITES: usize = 4;
+const MAX_WRITES: usize = 8;
 
 pub(super) fn lost_update(object: &Violated<'_>, write: u32) -> Option<Conclusion> {
     let expected = replaced_by(object, write)?;
@@ -60,8 +60,12 @@ pub(super) fn unconditional_write(object: &Violated<'_>, prefix: &Prefix<'_, '_,
 
     let call = |write: u32| object.history.operation(write).call;
     writes.order_by_key(|&write| (!object.is_blamed(write), !object.is_shown(write), Reverse(call(write))));
-    let alone = writes.iter().take(MAX_WRITES).find(|&&write| prefix.holds_without_conditions(&[write]));
-    alone.or(writes.first()).copied()
+    let suspects = || writes.iter().copied().take(MAX_WRITES);
+    let is_needed = |&write: &u32| {
+        let others = Vec::from_iter(writes.iter().copied().filter(|&other| other != write));
+        !prefix.holds_without_conditions(&others)
+    };
+    suspects().find(|&write| prefix.holds_without_conditions(&[write])).or_else(|| suspects().find(is_needed))
 }
 
 /// The conclusion about such a write.

@@ -4,7 +4,7 @@ use super::cells::name_of;
 use crate::options::history::{HistoryMapping, Meaning};
 use crate::text::names::{field, fields, leaves, plain_name, word};
 use causet_checkers::history::Value;
-use causet_checkers::vocabulary::fields::{CONDITION, VERSION_BESIDE};
+use causet_checkers::vocabulary::fields::{CONDITION, IF_NONE_MATCH, VERSION_BESIDE};
 use causet_checkers::vocabulary::is_unset;
 use causet_checkers::vocabulary::operations::{EXCHANGES, GETS, is_acquire, is_put};
 use std::collections::BTreeSet;
@@ -28,26 +28,31 @@ pub(super) fn last_name(path: &str) -> String {
     plain_name(path.rsplit('.').next().unwrap_or(path))
 }
 
-/// Whether the `etag` of a change is the one in its response, as in the logs of object stores. The one that it expects would have
-/// another field if there are conditions, and else an earlier record would have shown it.
+/// Whether the `etag` of a change is the one in its response, as in the logs of object stores. One that a change expects would have
+/// been in an earlier record, and can't stand beside another condition.
 fn is_etag_a_result(mapping: &HistoryMapping, sample: &[Value], is_get: &dyn Fn(&&Value) -> bool) -> bool {
-    let etag = |record: &'_ Value| field(record, "etag").filter(|etag| !is_unset(etag)).cloned();
-    let states_condition =
-        |record: &Value| CONDITION.iter().chain(&["ifnonematch"]).any(|name| field(record, name).is_some());
-    if mapping.roles.keys().any(|path| last_name(path) == "etag") || sample.iter().all(|record| etag(record).is_none())
-    {
+    if mapping.roles.keys().any(|path| last_name(path) == "etag") {
         return false;
     }
-    if sample.iter().any(states_condition) {
-        return true;
+
+    let is_set = |record: &Value, name: &str| field(record, name).is_some_and(|value| !is_unset(value));
+    if !sample.iter().any(|record| is_set(record, "etag")) {
+        return false;
     }
 
-    let mut changes = sample.iter().enumerate().filter(|(_, record)| !is_get(record));
-    let Some((position, first)) = changes.find_map(|(position, record)| Some((position, etag(record)?))) else {
-        return true;
-    };
-    let mut earlier = sample[..position].iter().flat_map(|record| leaves(fields(record)));
-    earlier.all(|(_, value)| *value != first)
+    let mut shown: BTreeSet<&Value> = BTreeSet::new();
+    let (mut changes, mut new) = (0, 0);
+    for record in sample {
+        if let Some(etag) = field(record, "etag").filter(|etag| !is_unset(etag) && !is_get(&record)) {
+            if CONDITION.iter().chain(IF_NONE_MATCH).any(|name| is_set(record, name)) {
+                return true;
+            }
+            changes += 1;
+            new += usize::from(!shown.contains(etag) && etag.as_str() != Some("*"));
+        }
+        shown.extend(leaves(fields(record)).into_iter().map(|(_, value)| value));
+    }
+    2 * new > changes
 }
 
 impl Evidence {

@@ -176,7 +176,7 @@ fn other_line(at: At, text: &[u8], nesting: usize) -> (At, Line<'static>) {
 fn write_history(history: &History, to: &mut dyn Write) -> io::Result<()> {
     write_initial(history, to)?;
     let mut line = Vec::new();
-    for index in history.by_call() {
+    for (number, index) in history.by_call().enumerate() {
         let operation = history.operation(index as u32);
         line.clear();
         line.extend(b"{\"process\":");
@@ -203,8 +203,16 @@ fn write_history(history: &History, to: &mut dyn Write) -> io::Result<()> {
         if operation.ret != OPEN || operation.status == Status::Ok {
             write!(line, ",\"return\":{}", operation.ret)?;
         }
+        if number == 0 && history.has_whole_values() {
+            write!(line, ",\"{}\":\"causet\"", super::recorders::RECORDER_FIELD)?;
+        }
         writeln!(line, ",\"status\":\"{}\"}}", operation.status.id())?;
         to.write_all(&line)?;
+    }
+
+    for fault in history.marked_faults() {
+        let line = serde_json::json!({"process": "nemesis", "f": fault.name, "call": fault.start, "return": fault.end});
+        writeln!(to, "{line}")?;
     }
     Ok(())
 }

@@ -41,8 +41,8 @@ pub(super) struct Mapper {
     pub(super) pending: PendingCalls,
     /// By function: the first record that only the default of `process` has given to the nemesis.
     markers: BTreeMap<String, At>,
-    /// The faults so far, if a recorder of causet has written the file.
-    faults: Option<Vec<MarkedFault>>,
+    /// Those that a recorder of causet has marked.
+    faults: Vec<MarkedFault>,
     pub(super) clock: Clock,
     /// Whether the records are events in JSON.
     pub(super) has_json_events: bool,
@@ -116,7 +116,7 @@ impl Mapper {
             is_literal,
             pending: PendingCalls::default(),
             markers: BTreeMap::new(),
-            faults: recorders::has_written(sample).then(Vec::new),
+            faults: Vec::new(),
             clock,
             has_json_events: false,
             doubtful: None,
@@ -152,8 +152,8 @@ impl Mapper {
             if let Some(name) = name_of(mapping, record).ok().flatten().filter(|_| is_default) {
                 self.markers.entry(mapping.function(&name).to_owned()).or_insert(at_record);
             }
-            if let Some(faults) = &mut self.faults {
-                faults.push(recorders::fault(record)?);
+            if self.unused.inventory.is_of_recorder {
+                self.faults.push(recorders::fault(record)?);
             }
             return Ok(Says::Nemesis);
         }
@@ -533,8 +533,8 @@ impl Mapper {
             into.history.set_initial(Value::str(""));
         }
         self.clock.report(into);
-        into.history.set_whole_values(self.faults.is_some());
-        self.faults.into_iter().flatten().for_each(|fault| into.history.mark_fault(fault));
+        into.history.set_whole_values(self.unused.inventory.is_of_recorder);
+        self.faults.into_iter().for_each(|fault| into.history.mark_fault(fault));
         // The format defines the unit of an event's `time`, unless that had to be guessed from its fraction.
         let has_own_time = mapping.time.as_deref().is_none_or(|path| path == "time") && mapping.time_unit.is_none();
         into.history.unstated_mut().time_unit = !(self.clock.knows_unit() || self.has_json_events && has_own_time);

@@ -9,7 +9,7 @@ use super::says::Fields;
 use crate::options::history::{HistoryMapping, Meaning, Role};
 use crate::text::names::{fields, plain_name, word};
 use causet_checkers::history::Value;
-use causet_checkers::vocabulary::fields::{CONDITION, OUTPUT, VALUE, VERSION, VERSION_BESIDE};
+use causet_checkers::vocabulary::fields::{CONDITION, IF_NONE_MATCH, OUTPUT, VALUE, VERSION, VERSION_BESIDE};
 use causet_checkers::vocabulary::is_unset;
 use causet_checkers::vocabulary::operations::{
     ATTEMPTS, CONTAINS, DELETES, EXCHANGES, GETS, is_acquire, is_observation, is_put,
@@ -199,6 +199,10 @@ impl Operation {
 
     pub(super) fn refuse(&mut self, refusal: Refusal) {
         let function = &*self.function;
+        let is_condition = |name: &str| is_among(name, CONDITION) || is_among(name, IF_NONE_MATCH);
+        let has_condition =
+            self.input.iter().flat_map(fields).any(|(name, value)| is_condition(name) && !value.is_nil());
+
         self.is_refused = true;
         match refusal {
             Refusal::NoKey if GETS.contains(&function) => self.output = Some(Value::Nil),
@@ -206,7 +210,7 @@ impl Operation {
                 self.output = Some(record_of([("found", Some(false.into())), ("", None)]));
             }
             Refusal::NoKey if DELETES.contains(&function) => self.output = Some(false.into()),
-            _ if self.is_guarded || ATTEMPTS.contains(&function) => self.answer_false(),
+            _ if self.is_guarded || has_condition || ATTEMPTS.contains(&function) => self.answer_false(),
             _ => {
                 self.says_more = true;
                 self.fail();

@@ -67,6 +67,10 @@ pub(crate) fn marked(history: &History) -> Vec<FaultWindow> {
 /// Adds the marked faults of a history to its report, and withholds the passes if one was not tested.
 pub(super) fn weigh_marked(history: &History, input: &str, report: &mut Report) {
     let windows = marked(history);
+    if windows.is_empty() {
+        return;
+    }
+
     for (number, (window, FaultTally { during, after })) in (1..).zip(windows.iter().zip(history.fault_tallies())) {
         let (during, after) = (counted(during, "operation"), show_count(after));
         let text = format!("fault {number}, {}: {during} succeeded during it, and {after} after it", window.kind);
@@ -74,7 +78,7 @@ pub(super) fn weigh_marked(history: &History, input: &str, report: &mut Report) 
     }
 
     let untested = history.untested_fault();
-    for result in report.results.iter_mut().filter(|_| !windows.is_empty()) {
+    for result in &mut report.results {
         for example in &mut result.counterexamples {
             example.note_faults(&windows, |op| Some((op.call_ns.unwrap_or(op.call), op.return_ns.or(op.ret))));
         }
@@ -82,7 +86,7 @@ pub(super) fn weigh_marked(history: &History, input: &str, report: &mut Report) 
         let Some(text) = &untested else { continue };
         if result.answer == Answer::Holds {
             result.withhold(Keys::All, Withheld::Passes, Uncertainty::asking(Doubt::UntestedFault, text));
-        } else if result.answer == Answer::Violated {
+        } else if result.is_violated_as_recorded() {
             result.doubt.get_or_insert(Doubt::UntestedFault);
         }
     }

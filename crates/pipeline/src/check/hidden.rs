@@ -89,7 +89,7 @@ fn add_if_new(example: &Violation, result: &mut CheckResult) {
     let at = known.iter().rposition(|known| known.partition == example.partition).unwrap_or(known.len() - 1);
     let mut example = example.clone();
     if example.wrong_keys.is_empty() {
-        example.fingerprint.clone_from(&known[at].fingerprint);
+        example.fingerprint.clone_from(known[at].group_fingerprint.as_ref().unwrap_or(&known[at].fingerprint));
     } else if known[at].group_fingerprint.is_some() {
         example.group_fingerprint.clone_from(&known[at].group_fingerprint);
     }

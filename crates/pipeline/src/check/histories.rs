@@ -69,10 +69,8 @@ pub fn check(data: &Data, options: &CheckOptions, context: &Context) -> Report {
             report.remark(traces.input, RemarkKind::Assumption, [text.to_owned()]);
         } else {
             let traces = Source {
-                start_is_known: (recorded.is_some() || options.starts_empty) && options.since.is_none(),
-                follows_promises: recorded
-                    .as_ref()
-                    .map_or(options.follows_workload, |it| it.follows_workload || it.follows_promises),
+                start_is_known: recorded.is_some() && options.since.is_none(),
+                follows_promises: recorded.as_ref().unwrap_or(options).checks_promises(),
                 period: options.period_in(&data.spans),
                 run,
                 ..traces
@@ -211,7 +209,7 @@ impl CheckOptions {
         report.remark(&input.path, RemarkKind::Assumption, as_in_jepsen.map(|text| format!("as in Jepsen, {text}")));
         let source = Source {
             property: None,
-            follows_promises: request.follows_workload || request.follows_promises,
+            follows_promises: request.checks_promises(),
             is_part: false,
             input: &input.path,
             known_as: &options.known_as.clone().unwrap_or_else(|| known_as(&options.folder, &input.path)),
@@ -275,6 +273,11 @@ impl CheckOptions {
             .iter()
             .try_for_each(|property| prepared.check(property).map(drop))
             .map_err(|error| error.to_string())
+    }
+
+    /// Whether an operation that declares a promise is checked for that.
+    fn checks_promises(&self) -> bool {
+        self.follows_workload || self.follows_promises
     }
 
     /// The ids of the properties, which the user may have given by their names in other tools.

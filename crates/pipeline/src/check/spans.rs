@@ -116,7 +116,8 @@ impl CheckOptions {
         let idle = || Some(format!("no span matches {}, which is not `optional`", extraction.idle.as_ref()?));
         let unread = || Proviso::denial(spans, context.reading());
         let lost = lost.or_else(|| idle().or_else(unread).or_else(|| undecided(spans)).filter(|_| !history.is_empty()));
-        let start_is_known = source.start_is_known || extraction.has_simulated_start && source.period.since.is_none();
+        let start_is_known = source.start_is_known
+            || (extraction.has_simulated_start || self.starts_empty) && source.period.since.is_none();
         let fields = attribute_fields(&extraction.unread_attributes(spans), spans, context.reading());
         let fields = (!fields.is_empty()).then_some(&fields[..]);
         let source = Source { spans: Some(spans), lost, start_is_known, fields, ..source };

@@ -94,7 +94,9 @@ impl Surroundings<'_> {
             if let Some(faults) = injected {
                 (notes.faults, notes.has_all_faults) = (faults, true);
             }
-            notes.faults.extend(super::faults::marked(checked.history));
+            if !checked.history.marked_faults().is_empty() {
+                notes.faults = super::faults::marked(checked.history);
+            }
             let inquiry = Inquiry::new(checked.history, &notes, records, context.stop());
             let has_refusals = examples.iter().any(|(_, example)| causet_why::is_about_availability(example));
             let mut found = explanations(&inquiry, examples, &checked.how, context.privacy());

@@ -96,7 +96,9 @@ impl Report {
             |result: &CheckResult| result.counts && result.undecided_counts && self.effect_of(result) == Answer::Holds;
         for result in decided.iter().filter(|result| is_pardoned(result)) {
             if let Some(doubt) = result.doubt {
-                coverage.ask(doubt, 0, &format!("{} in {} not fully searched", result.property, result.input));
+                let state =
+                    if doubt == Doubt::UntestedFault { "not tested under a fault" } else { "not fully searched" };
+                coverage.ask(doubt, 0, &format!("{} in {} {state}", result.property, result.input));
             }
         }
 

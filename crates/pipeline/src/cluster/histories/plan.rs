@@ -233,6 +233,9 @@ impl Whole<'_> {
         if request.follows_workload && self.pieces.iter().any(|piece| piece.outline.declares_promises) {
             return Err(refusal("operations that declare their own `promise` may tie keys together"));
         }
+        if specimens.has_whole_values() && self.account.ignored.nemesis > 0 {
+            return Err(refusal("whether a marked fault was tested depends on all keys"));
+        }
         if request.program.is_none() && specimens.functions().find("txn").is_some() {
             return Err(refusal("transactions tie keys together"));
         }
