@@ -526,7 +526,8 @@ impl<'a> Reader<'a> {
         let store = self.store;
         let is_cut = |value: &Any| matches!(value, Any::Str(text) if before_cut(store.text(*text)).is_some());
         let cut = store.attributes().pairs(span.attributes()).filter(|(_, value)| is_cut(value));
-        cut.map(|(key, _)| store.text(key)).find(|key| key.starts_with("causet.") || find(span, self.function).is_none())
+        cut.map(|(key, _)| store.text(key))
+            .find(|key| key.starts_with("causet.") || find(span, self.function).is_none())
     }
 
     /// The key of an operation that a span has twice.
