@@ -24,8 +24,8 @@ fn get(key: &str, value: impl Into<Value>) -> Value {
     json!({"f": "get", "key": key, "output": value.into()})
 }
 
-fn list(entries: Value) -> Value {
-    json!({"f": "list", "input": "", "output": entries})
+fn list(entries: impl Into<Value>) -> Value {
+    json!({"f": "list", "input": "", "output": entries.into()})
 }
 
 /// Each way to read two keys that were set to 1 and 2.

@@ -45,7 +45,7 @@ pub(super) struct Facts {
 }
 
 impl Facts {
-    /// Whether strays may belong to other requests. Without links, a missing span can't have been the job of another trace.
+    /// Whether strays may belong to other requests. A missing span can only have been the job of another trace if there are links.
     pub(super) fn counts_strays(&self) -> bool {
         self.has_stray_jobs || self.has_strays && self.has_links
     }

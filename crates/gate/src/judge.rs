@@ -147,7 +147,8 @@ fn rests_on_absence(node: &Node) -> bool {
 
 /// Whether a condition asks for the outcome of a span, or for something that only a failed span has.
 fn reads_failure(node: &Node) -> bool {
-    concerns_outcome(node) || !event_keys_in(node).is_empty() || keys_in(node).into_iter().any(is_outcome_key)
+    let is_outcome = |key: &str| is_outcome_key(causet_traces::semconv::bare_key(key));
+    concerns_outcome(node) || !event_keys_in(node).is_empty() || keys_in(node).into_iter().any(is_outcome)
 }
 
 fn asks_for_relatives(condition: &Node) -> bool {
@@ -253,8 +254,10 @@ impl Judge<'_> {
         // A stray may be below any span, also in another partition.
         let asks_for_descendants = |condition: &Node| mentions(condition, "descendant");
         if self.evidence.facts.has_stray_jobs && arguments(call).iter().any(asks_for_descendants) {
-            let detail =
-                format!("{}; but a job has lost the link to its message, and may be below any span", judged.detail);
+            let detail = format!(
+                "{}; but a span has lost its parent or the link to its message, and may be below any span",
+                judged.detail
+            );
             return Ok(Evaluation { answer: Answer::Unknown, detail, ..judged });
         }
 

@@ -1,5 +1,6 @@
 //! The requests and jobs that a metric is about, and the shares of them that failed.
 
+use super::replaced::answer_of_all;
 use super::subject::Observed;
 use super::tally::{Examples, Rate};
 use causet_traces::calls::{Sampling, TreeOrigin};
@@ -69,7 +70,12 @@ impl<'a> Request<'a> {
     /// `selection` is a condition on first spans; without one, all count.
     fn of(root: StoredSpan<'a>, selection: Option<&Condition>, subject: &Observed<'a>) -> Option<Self> {
         let accepts_gaps = !subject.counts_gaps();
-        let answer = |condition: &Condition| condition.answer(subject.store, root).or(accepts_gaps.then_some(false));
+        let is_of_several = !accepts_gaps && subject.summaries().of(root.index()).is_some();
+        let answer = |condition: &Condition| {
+            let answer =
+                if is_of_several { answer_of_all(condition, root) } else { condition.answer(subject.store, root) };
+            answer.or(accepts_gaps.then_some(false))
+        };
         let is_selected = selection.map_or(Some(true), answer);
         let has_failed = answer(&Condition::Failed).filter(|_| !root.is_undecided());
         (is_selected != Some(false)).then_some(Self { root, is_selected, has_failed })
@@ -131,7 +137,8 @@ fn rate<'a>(
     let mut rate = Rate::default();
     let mut failures = Vec::new();
     for Request { root, is_selected, has_failed } in requests {
-        let weight = sampling.weight(root);
+        let count = subject.summaries().of(root.index()).map_or(1, |summary| summary.count);
+        let weight = sampling.weight(root) * count as f64;
         rate.has_any = true;
         if is_selected.is_some() {
             rate.count.all += 1;

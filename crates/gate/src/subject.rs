@@ -46,7 +46,11 @@ impl<'a> Observed<'a> {
     /// How many spans may meet a condition although they are not counted: missing ones, those that lack the data, and
     /// those that a summary has replaced.
     pub(super) fn unseen(&self, condition: &Condition) -> usize {
-        let Some(missing) = self.missing else { return 0 };
+        let Some(missing) = self.missing else {
+            // A summary whose recorded durations are on both sides of a limit is no gap that could be accepted.
+            let is_open = |span: usize| condition.answer(self.store, self.store.span(span)).is_none();
+            return self.summaries().all().filter(|(span, _)| is_open(*span)).count();
+        };
 
         // Every span has a name and a service.
         if matches!(condition, Condition::Named(_)) {

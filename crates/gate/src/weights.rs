@@ -25,7 +25,7 @@ impl<'a> Weights<'a> {
         Self { store: subject.store, condition, summaries: subject.summaries(), sampling: Sampling::new(subject.store) }
     }
 
-    /// How many spans of its request certainly meet the condition, if a span does.
+    /// For how many spans of its request a matching span certainly stands.
     fn in_request(&self, span: usize) -> usize {
         match self.summaries.of(span) {
             Some(summary) if answer_of_all(self.condition, self.store.span(span)) == Some(true) => summary.count,
@@ -45,7 +45,10 @@ impl<'a> Weights<'a> {
     }
 
     /// The count of the spans that were found among `all` recorded ones.
-    pub(super) fn count(&self, found: &[usize], all: usize, unseen: usize) -> Count {
+    pub(super) fn count(&self, found: &[usize], all: usize, mut unseen: usize) -> Count {
+        if self.sampling.has_item_counts() {
+            unseen = unseen.saturating_mul(self.sampling.max_weight() as usize);
+        }
         let total = self.total(found);
         Count { found: total, ..Count::of(self.store, found, all.saturating_add(total - found.len()), unseen) }
     }

@@ -47,6 +47,7 @@ trait GapKind {
 }
 
 /// Whether a gap explains a counterexample.
+#[expect(clippy::large_enum_variant, reason = "an answer is taken apart at once")]
 enum Answer {
     DoesNotApply,
     Explains(Gap),

@@ -73,13 +73,13 @@ impl Proviso {
     /// For those fields of tables that may have what an expectation reads.
     ///
     /// Any field may tell of a failure beside the status. The other facts of a span have one column each, so a further field
-    /// only casts doubt on them if its name does, or if the user denies all unknown fields.
+    /// only casts doubt on them if its name does.
     pub(crate) fn of_expectation<'f>(
         fields: impl Iterator<Item = &'f str>,
         that: &Expression,
         options: &ReadOptions,
     ) -> Option<Self> {
-        if that.reads_outcomes() || options.unknown_fields == UnknownFields::Deny {
+        if that.reads_outcomes() {
             return Self::of_unread(fields, options);
         }
 

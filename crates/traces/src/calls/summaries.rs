@@ -34,6 +34,11 @@ impl Family {
 }
 
 impl Summaries {
+    /// Whether an attribute may say for how many spans its span stands.
+    pub fn may_state_weight(key: &str) -> bool {
+        key.ends_with("span_count") || key == "aggregation.count" || key == super::Sampling::ITEM_COUNT_KEY
+    }
+
     /// O(keys), or O(spans) if there are any.
     pub fn new(store: &SpanStore) -> Self {
         let mut summaries = BTreeMap::new();
@@ -103,7 +108,7 @@ impl SummaryKeys {
     }
 }
 
-/// An attribute that is no negative number. Tables and JSON may have turned it into text or a float.
+/// The value of an attribute, if it is a number and not negative. Tables and JSON may have turned it into text or a float.
 pub(super) fn whole_number(span: StoredSpan<'_>, key: Sym) -> Option<u64> {
     match span.attribute(key)? {
         Any::Double(number) if number >= 0.0 => Some(number as u64),

@@ -256,6 +256,7 @@ impl<'a> Names<'a> {
     #[doc(hidden)]
     pub fn attribute(&self, key: &str, at: usize) -> Result<Option<Attribute>, SyntaxError> {
         if let Some(attribute) = Attribute::new(self.store, key) {
+            let key = crate::semconv::bare_key(key);
             let is_of_events = ["log.", "exception."].iter().any(|prefix| key.starts_with(prefix));
             if is_of_events && !attribute_keys(self.store).contains(&key) {
                 let hint = ExceptionField::named(key).map(|_| format!("; write {key} == \"…\"")).unwrap_or_default();

@@ -178,8 +178,10 @@ impl Privacy {
     /// Whether the user hides an attribute under any of its names.
     fn is_configured(&self, attribute: &str) -> bool {
         let Some(hidden) = self.configured.get() else { return false };
-        let is_hidden = |name: &String| hidden.is_match(name);
-        semconv::names_of(attribute).iter().any(is_hidden)
+
+        // An older attribute may contain a newer one, as `http.target` contains `url.query`.
+        semconv::names_of(attribute).iter().any(|name| hidden.is_match(name))
+            || semconv::current_names(attribute).any(|name| hidden.is_match(name))
     }
 
     fn about(&self, attribute: &str) -> AttributeRules {

@@ -154,6 +154,8 @@ impl<'de> Visitor<'de> for Fields<'_, '_> {
                     for reason in reported_errors(&map.next_value()?) {
                         self.sink.into.skipped.push("the list of errors", reason);
                     }
+                    // Other servers answer with such a list too.
+                    continue;
                 }
                 "spans" => map.next_value_seed(Spans { sink: self.sink, of: &mut self.seen.spans })?,
                 "processes" => self.seen.processes = map.next_value_seed(Processes(self.sink))?,
