@@ -290,7 +290,7 @@ fn a_diff_within_one_input_is_that_from_memory() {
     let (folder, context) = (Desk::new(), Context::default());
     let inputs = Inputs::new(["testdata/bookshop/bad-sql.otlp.zst"]);
     let data = pipeline::read(&inputs, &context);
-    let by = Division { key: "http.request.method".to_owned(), values: Some(["GET", "POST"].map(str::to_owned)) };
+    let by = Division { key: "exact:http.request.method".to_owned(), values: Some(["GET", "POST"].map(str::to_owned)) };
     let [period, _, window, of_service] = filters();
     let nothing = Filter { since: Some(Moment::At(u64::MAX)), ..window.clone() };
     let unread = Filter { reference: None, ..nothing.clone() };

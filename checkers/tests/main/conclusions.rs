@@ -218,6 +218,7 @@ fn names_of_registers_meet_their_definitions() {
                 "lost-update" => {
                     let replaced = |write| found.written(write).and(found.seen(write));
                     replaced(from).is_some()
+                        && to != Some(from)
                         && (replaced(from) == replaced(to.unwrap()) || found.is_replaced(from, to.unwrap()))
                         || found.function(from) == "cas" && holds_without_conditions(&found)
                 }

@@ -48,7 +48,7 @@ fn documented_flags_and_statuses_decide_and_no_others() {
         ("success", ["false", "true", "NaN", "0"], "fs?f"),
         ("status", ["FAILED", "success", "completed", "timeout"], "fs?f"),
         ("status", ["STATUS_CODE_ERROR", "StatusCode.OK", "Unset", "internal_error"], "fss?"),
-        ("status", ["503 Service Unavailable", "200 OK", "404", "500.0"], "f??f"),
+        ("status", ["503 Service Unavailable", "200 OK", "404", "500.0"], "fs?f"),
         ("status", ["ok", "degraded", "", "NOT_OK"], "s???"),
         ("status", ["true", "false", "NOT_FOUND", "!ok"], "????"),
         ("status", ["0", "1", "2", "14"], "????"),

@@ -4,7 +4,7 @@ use super::Violated;
 use super::legal::{MAX_STEPS, holds_from_any_start, possible_starts};
 use crate::budget::Budget;
 use crate::history::History;
-use crate::models::Start;
+use crate::models::{Start, VersionedKv};
 use crate::query::Prepared;
 
 pub(super) struct Prefix<'a, 'c, 'o> {
@@ -22,7 +22,8 @@ impl<'a, 'c, 'o> Prefix<'a, 'c, 'o> {
     pub(super) fn of(check: &'a Prepared<'c>, object: &'a Violated<'o>) -> Option<Self> {
         let whole = check.history;
         let has_footprint = |&index: &u32| matches!(object.model.footprint(whole, index), Ok(Some(_)));
-        let has_one_value = check.has_single_values() || object.is_key_of_store();
+        let is_versioned_key = object.model.as_any().is::<VersionedKv>() && check.query.per_key;
+        let has_one_value = check.has_single_values() || is_versioned_key || object.is_key_of_store();
         if !has_one_value || !object.is_about_linearizability() || !object.indices.iter().all(has_footprint) {
             return None;
         }

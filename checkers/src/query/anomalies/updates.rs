@@ -84,7 +84,7 @@ pub(super) fn ignored_condition(object: &Violated<'_>, write: u32) -> Conclusion
         Some(other) if object.is_blamed(write) => object.missed(claim, other, write),
         _ => Sentence::about(write, claim).say(", but its condition did not hold"),
     };
-    Conclusion::new(AnomalyName::LostUpdate, write, missed.or(object.example.failed_at), sentence)
+    Conclusion::new(AnomalyName::LostUpdate, write, missed.or(Some(write)), sentence)
 }
 
 /// The versions that an operation names, if it is a successful change of a `versioned-kv`.

@@ -26,7 +26,7 @@ pub(super) fn slowest(store: &SpanStore, graph: &CausalOutline) -> Vec<SlowTrace
     let family = graph.family();
 
     // A job of several requests counts for the earliest one, which waited longest. So each job is visited once.
-    let mut roots: Vec<_> = family.awaited_requests(store).collect();
+    let mut roots = longest_roots(store, family);
     if store.has_links() {
         roots.order_by_key(|root| (root.start(), root.trace_id()));
     }
@@ -40,6 +40,18 @@ pub(super) fn slowest(store: &SpanStore, graph: &CausalOutline) -> Vec<SlowTrace
         slow.truncate(SLOWEST);
     }
     slow.iter().map(|request| request.describe(family)).collect()
+}
+
+/// A trace with several roots is listed once, since a row shows all of it.
+fn longest_roots<'a>(store: &'a SpanStore, family: &'a Family) -> Vec<StoredSpan<'a>> {
+    let mut by_trace: Vec<Option<StoredSpan<'a>>> = vec![None; store.traces().len()];
+    for root in family.awaited_requests(store) {
+        let longest = &mut by_trace[root.trace()];
+        if longest.is_none_or(|known| known.duration() < root.duration()) {
+            *longest = Some(root);
+        }
+    }
+    by_trace.into_iter().flatten().collect()
 }
 
 impl<'a> Request<'a> {

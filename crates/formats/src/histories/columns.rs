@@ -5,7 +5,7 @@
 
 use super::clock::{Clock, Scale};
 use super::infer::Inferred;
-use super::recorders::{RECORDER_FIELD, UNIT_FIELD};
+use super::recorders::UNIT_FIELD;
 use crate::options::history::{HistoryMapping, OneOrMore};
 use crate::syntax::json_tokens::FieldName;
 use crate::text::names::{fields, same_name};
@@ -17,8 +17,8 @@ use causet_checkers::vocabulary::is_among;
 pub(super) const MAX_COLUMNS: usize = 64;
 
 /// Further fields that are common, and can mean nothing for a verdict. They are unread all the same.
-const PASSED_OVER: [&str; 10] =
-    ["span_id", "attempts", "index", "node", "host", "server", "thread", "trace_id", UNIT_FIELD, RECORDER_FIELD];
+const PASSED_OVER: [&str; 9] =
+    ["span_id", "attempts", "index", "node", "host", "server", "thread", "trace_id", UNIT_FIELD];
 
 #[derive(Clone, Copy, Debug, PartialEq)]
 pub(super) enum Column {

@@ -52,6 +52,19 @@ impl Shuffle {
         self.blocks.len()
     }
 
+    /// The size of all blocks in the file.
+    pub(super) fn bytes(&self) -> usize {
+        self.blocks.iter().flatten().map(|(_, length)| length).sum()
+    }
+
+    /// Merges the partitions into at most this many.
+    pub(super) fn coalesce(&mut self, count: usize) {
+        let count = count.clamp(1, self.blocks.len());
+        for (number, blocks) in self.blocks.split_off(count).into_iter().enumerate() {
+            self.blocks[number % count].extend(blocks);
+        }
+    }
+
     pub(super) fn send(&mut self, blocks: Vec<(usize, Vec<u8>)>) -> Result<(), String> {
         blocks.into_iter().try_for_each(|(to, block)| self.write(to, &block)).map_err(|error| self.failure(&error))
     }

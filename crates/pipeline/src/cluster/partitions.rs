@@ -91,22 +91,26 @@ impl Partitions {
         mut take: impl FnMut(SpanStore) -> Result<(), String>,
     ) -> Result<(), String> {
         let further = self.ties.as_ref().map_or(1, |ties| ties.related_partitions(self.count));
-        let (mut related, all) = (Shuffle::create(&self.folder, further)?, self.count + further);
-        for number in (0..all).take_while(|_| context.stopped().is_none()) {
+        let mut related = Shuffle::create(&self.folder, further)?;
+        let decoded = |number: usize, blocks: Vec<Vec<u8>>, all: usize| {
             context.at("partitions", Done::Items(number as u64, all as u64));
-            let is_related = number >= self.count;
-            let blocks = if is_related { related.read(number - self.count)? } else { self.shuffle.read(number)? };
-            if blocks.is_empty() && number > self.count {
-                continue;
-            }
+            decode(&Task { number, order: &[], blocks: &blocks, inputs, context, spill: None }, false, &[])
+        };
 
-            let read = decode(&Task { number, order: &[], blocks: &blocks, inputs, context, spill: None }, false, &[])?;
-            drop(blocks);
-            let spans = match &self.ties {
-                Some(ties) if !is_related => ties.set_apart(read, &self.groups, &mut related)?,
-                _ => read.store,
-            };
-            take(spans)?;
+        for number in (0..self.count).take_while(|_| context.stopped().is_none()) {
+            let read = decoded(number, self.shuffle.read(number)?, self.count + 1)?;
+            take(match &self.ties {
+                Some(ties) => ties.set_apart(read, &self.groups, &mut related)?,
+                None => read.store,
+            })?;
+        }
+
+        // Related traces get partitions of the usual size. A few traces alone would not show the resolution of a clock.
+        let usual_bytes = (self.shuffle.bytes() / self.count.max(1)).max(1);
+        related.coalesce((related.bytes() + usual_bytes / 2) / usual_bytes);
+        let all = self.count + related.partitions();
+        for number in (self.count..all).take_while(|_| context.stopped().is_none()) {
+            take(decoded(number, related.read(number - self.count)?, all)?.store)?;
         }
         Ok(())
     }

@@ -8,7 +8,7 @@ use causet_formats::query::{AttributeMeasure, GroupOrder, Groups, SpanField};
 use causet_formats::traces::parquet::OutlineNeeds;
 use causet_report::outcome::{Extent, Filtered, MatchingTrace, QueryRow, RemarkKind, Repair, Report, Unknown};
 use causet_report::registry::suggest;
-use causet_traces::calls::Summaries;
+use causet_traces::calls::{Sampling, Summaries};
 use causet_traces::conditions::syntax::Node;
 use causet_traces::conditions::{
     Attribute, attribute_keys, concerns_outcome, concerns_relatives, doubtful_names, event_attribute, event_keys_for,
@@ -212,7 +212,7 @@ impl<'a> QueryTally<'a> {
         let needs_whole_spans = self.options.conceals_groups
             || self.list.as_ref().is_some_and(TraceList::needs_roots)
             || self.reads_events(all)
-            || all.keys.iter().any(|key| Summaries::may_state_weight(key))
+            || all.keys.iter().any(|key| Summaries::may_state_count(key) || key == Sampling::ITEM_COUNT_KEY)
             || measures.iter().any(AttributeMeasure::sums_usage)
             || conditions.iter().any(concerns_relatives);
         (!needs_whole_spans).then_some(OutlineNeeds { keys, needs_outcomes })

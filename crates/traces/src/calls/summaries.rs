@@ -34,9 +34,9 @@ impl Family {
 }
 
 impl Summaries {
-    /// Whether an attribute may say for how many spans its span stands.
-    pub fn may_state_weight(key: &str) -> bool {
-        key.ends_with("span_count") || key == "aggregation.count" || key == super::Sampling::ITEM_COUNT_KEY
+    /// Whether an attribute may say how many spans a summary has replaced.
+    pub fn may_state_count(key: &str) -> bool {
+        key.ends_with("span_count") || key == "aggregation.count"
     }
 
     /// O(keys), or O(spans) if there are any.
