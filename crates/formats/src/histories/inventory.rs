@@ -37,8 +37,6 @@ pub(super) struct Inventory {
     fields: BTreeMap<String, Sighting>,
     /// Whether any record has a valid `promise`, which gives `level` and `final` a meaning in all of them.
     has_promises: bool,
-    /// Whether a recorder of causet has written the file, so that `server` is only the one that answered.
-    pub(super) is_of_recorder: bool,
     /// Whether the present record has one.
     is_promised: bool,
 }
@@ -167,8 +165,7 @@ impl Inventory {
     /// The fields, the most alarming first. `key` are the paths of the key; `None` for Jepsen's operation maps.
     pub(super) fn finish(&self, suspects: &Suspects, key: Option<&[String]>, has_rows: bool) -> Vec<UnreadField> {
         let is_declared = |path: &str| self.has_promises && matches!(path, Declaration::LEVEL | Declaration::FINAL);
-        let is_recorded = |path: &str| self.is_of_recorder && path == "server";
-        let unread = self.fields.iter().filter(|(path, _)| !is_declared(path) && !is_recorded(path));
+        let unread = self.fields.iter().filter(|(path, _)| !is_declared(path));
         let mut fields: Vec<_> = unread.map(|(path, sighting)| (suspects.doubt(path), path, sighting)).collect();
         fields.order_by_key(|(doubt, ..)| (doubt.is_none(), doubt.map(|(class, _)| class)));
         let field = |(doubt, path, sighting): (Option<(_, At)>, &String, &Sighting)| {

@@ -41,7 +41,9 @@ pub(super) struct Mapper {
     pub(super) pending: PendingCalls,
     /// By function: the first record that only the default of `process` has given to the nemesis.
     markers: BTreeMap<String, At>,
-    /// Those that a recorder of causet has marked.
+    /// Whether a recorder of causet has written the file.
+    is_of_recorder: bool,
+    /// Those that it has marked.
     faults: Vec<MarkedFault>,
     pub(super) clock: Clock,
     /// Whether the records are events in JSON.
@@ -93,10 +95,15 @@ pub(super) fn may_return_outcome(mapping: &HistoryMapping, function: &str) -> bo
 impl Mapper {
     pub(super) fn new(source: &Source, sample: &[Value], keys: KeyMode) -> Self {
         let options = source.options();
-        let inferred = infer::infer(&options.mapping, &options.ignored_fields, sample);
+        let is_of_recorder = recorders::has_written(sample);
+        let mut ignored = options.ignored_fields.clone();
+        if is_of_recorder {
+            ignored.extend(recorders::LABELS.map(str::to_owned));
+        }
+
+        let inferred = infer::infer(&options.mapping, &ignored, sample);
         let has_tuples = keys == KeyMode::Tuple || keys == KeyMode::Auto && shows_tuples(&inferred.mapping, sample);
         let mut unused = Unused::new(&inferred.mapping, &options.mapping, inferred.has_structs);
-        unused.inventory.is_of_recorder = recorders::has_written(sample);
         for (path, line) in &inferred.guesses {
             unused.inventory.guess(At::START, (path, &Value::Nil), Guess::Setting(line.clone()));
         }
@@ -116,6 +123,7 @@ impl Mapper {
             is_literal,
             pending: PendingCalls::default(),
             markers: BTreeMap::new(),
+            is_of_recorder,
             faults: Vec::new(),
             clock,
             has_json_events: false,
@@ -152,7 +160,7 @@ impl Mapper {
             if let Some(name) = name_of(mapping, record).ok().flatten().filter(|_| is_default) {
                 self.markers.entry(mapping.function(&name).to_owned()).or_insert(at_record);
             }
-            if self.unused.inventory.is_of_recorder {
+            if self.is_of_recorder {
                 self.faults.push(recorders::fault(record)?);
             }
             return Ok(Says::Nemesis);
@@ -533,7 +541,7 @@ impl Mapper {
             into.history.set_initial(Value::str(""));
         }
         self.clock.report(into);
-        into.history.set_whole_values(self.unused.inventory.is_of_recorder);
+        into.history.set_whole_values(self.is_of_recorder);
         self.faults.into_iter().for_each(|fault| into.history.mark_fault(fault));
         // The format defines the unit of an event's `time`, unless that had to be guessed from its fraction.
         let has_own_time = mapping.time.as_deref().is_none_or(|path| path == "time") && mapping.time_unit.is_none();

@@ -7,6 +7,8 @@ use causet_checkers::history::{MarkedFault, Value};
 pub(super) const UNIT_FIELD: &str = "time_unit";
 /// The field in which they name themselves. The input of a write is then its value, and lines of the nemesis are faults.
 pub(super) const RECORDER_FIELD: &str = "recorder";
+/// The fields that only describe a call. Its `status` alone is the outcome.
+pub(super) const LABELS: [&str; 2] = ["server", "error"];
 
 /// Whether a field is that statement. Any other unit remains unread, because it would not be applied.
 pub(super) fn states_nanoseconds(path: &str, value: &Value) -> bool {
