@@ -98,6 +98,12 @@ impl ShownCommand {
 struct Folder(Desk);
 
 impl Folder {
+    /// The script that a command has copied. A package that was copied with it lies deeper.
+    fn script(&self) -> PathBuf {
+        let files = crate::kit::files_of_type(&self.0, "py");
+        files.into_iter().min_by_key(|path| path.components().count()).expect("a command has copied a script")
+    }
+
     /// A shell for a command line, which has the `causet` under test on its `PATH`.
     fn shell(&self, line: &str) -> Command {
         let line = line.replace("../causet/", "\"$CHECKOUT\"/");
@@ -130,7 +136,7 @@ fn follow(name: &str, mut execute: impl FnMut(&Folder, &ShownCommand)) {
                 fs::copy(&source, saved.insert(folder.0.join(source.file_name().unwrap()))).unwrap();
             }
             Step::Edit { old, new } => {
-                let path = saved.get_or_insert_with(|| crate::kit::files_of_type(&folder.0, "py").remove(0)).as_path();
+                let path = saved.get_or_insert_with(|| folder.script()).as_path();
                 let text = fs::read_to_string(path).unwrap();
                 assert_eq!(text.matches(&old).count(), 1, "how often {} has:\n{old}", path.display());
                 fs::write(path, text.replace(&old, &new)).unwrap();
