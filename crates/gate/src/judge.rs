@@ -19,6 +19,7 @@ use crate::conditions::{absent_attributes, concerns_outcome, concerns_relatives,
 use crate::outcome::{Answer, Completeness, FailingValue, SpanRef};
 use crate::store::SpanStore;
 use crate::units::counted;
+use causet_traces::calls::FieldContent;
 
 pub use crate::conditions::syntax::SyntaxError;
 
@@ -34,8 +35,7 @@ impl Expression {
     }
 
     /// Whether its verdict depends on which spans have failed.
-    #[doc(hidden)]
-    pub fn reads_outcomes(&self) -> bool {
+    fn reads_outcomes(&self) -> bool {
         any_leaf(&self.0, |leaf| {
             let name = name_of(leaf);
             // Of the rules by key, only what has succeeded counts.
@@ -44,12 +44,20 @@ impl Expression {
         })
     }
 
-    /// Whether it only asks which span is the parent of which.
+    /// What an unread field must be able to tell in order to change its verdict.
     #[doc(hidden)]
-    pub fn reads_only_parents(&self) -> bool {
-        !any_leaf(&self.0, |leaf| {
+    pub fn least_relevant_content(&self) -> FieldContent {
+        let reads_more_than_parents = |leaf: &Node| {
             !matches!(name_of(leaf), "unbroken" | "orphans.rate" | "orphans.count") || !arguments(leaf).is_empty()
-        })
+        };
+
+        if self.reads_outcomes() || reads_labels(&self.0) {
+            FieldContent::Words
+        } else if any_leaf(&self.0, reads_more_than_parents) {
+            FieldContent::Measures
+        } else {
+            FieldContent::Ids
+        }
     }
 
     #[doc(hidden)]
@@ -149,6 +157,18 @@ fn rests_on_absence(node: &Node) -> bool {
 fn reads_failure(node: &Node) -> bool {
     let is_outcome = |key: &str| is_outcome_key(causet_traces::semconv::bare_key(key));
     concerns_outcome(node) || !event_keys_in(node).is_empty() || keys_in(node).into_iter().any(is_outcome)
+}
+
+/// Whether a part of an expression reads an attribute or the kind of a span.
+fn reads_labels(node: &Node) -> bool {
+    match &node.kind {
+        NodeKind::Or(parts) | NodeKind::And(parts) => parts.iter().any(reads_labels),
+        NodeKind::Not(inner) | NodeKind::Compare(_, inner, _) => reads_labels(inner),
+        NodeKind::Call(name, arguments) => {
+            name == "kind" || name.starts_with("attribute") || arguments.iter().any(reads_labels)
+        }
+        NodeKind::Text(_) | NodeKind::Number(..) => false,
+    }
 }
 
 fn asks_for_relatives(condition: &Node) -> bool {

@@ -3,7 +3,7 @@
 use super::replaced::answer_of_all;
 use super::subject::Observed;
 use super::tally::{Examples, Rate};
-use causet_traces::calls::{Sampling, TreeOrigin};
+use causet_traces::calls::{SpanWeights, TreeOrigin};
 use causet_traces::conditions::Condition;
 use causet_traces::store::{Lists, SpanKind, StoredSpan};
 
@@ -133,12 +133,11 @@ fn rate<'a>(
     subject: &Observed<'_>,
     undecided: &mut Vec<usize>,
 ) -> Rate {
-    let sampling = Sampling::new(subject.store);
+    let weights = SpanWeights::new(subject.store);
     let mut rate = Rate::default();
     let mut failures = Vec::new();
     for Request { root, is_selected, has_failed } in requests {
-        let count = subject.summaries().of(root.index()).map_or(1, |summary| summary.count);
-        let weight = sampling.weight(root) * count as f64;
+        let weight = weights.in_rate(root);
         rate.has_any = true;
         if is_selected.is_some() {
             rate.count.all += 1;

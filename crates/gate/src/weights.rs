@@ -8,7 +8,7 @@ use super::replaced::answer_of_all;
 use super::subject::Observed;
 use super::tally::{Count, Examples, Numbers};
 use causet_checkers::order::Sort;
-use causet_traces::calls::{Sampling, Summaries, Summary};
+use causet_traces::calls::{Sampling, Summaries};
 use causet_traces::conditions::Condition;
 use causet_traces::store::SpanStore;
 
@@ -60,7 +60,7 @@ impl<'a> Weights<'a> {
         for &span in spans {
             let Some(summary) = self.summaries.of(span) else { continue };
             let (count, weight) = (self.in_request(span), self.sampling.weight(self.store.span(span)));
-            for part in DurationPart::all(summary, count, limit.metric == "latency.mean") {
+            for part in summary.durations(count, limit.metric == "latency.mean") {
                 let weight = weight * part.spans as f64;
                 numbers.least.push((part.least, weight));
                 numbers.ascending.push((part.likely, weight));
@@ -73,34 +73,5 @@ impl<'a> Weights<'a> {
         longest.order_by(|a, b| b.0.total_cmp(&a.0));
         numbers.slowest = Examples::worst(self.store, longest.into_iter().take(1));
         numbers
-    }
-}
-
-/// Some of the spans of a summary, and how long each took.
-struct DurationPart {
-    spans: usize,
-    least: f64,
-    likely: f64,
-    most: f64,
-}
-
-impl DurationPart {
-    /// The parts of `count` of its spans. Only the extremes and the mean of all are recorded.
-    fn all(summary: Summary, count: usize, is_for_mean: bool) -> Vec<Self> {
-        let exact = |spans: usize, ns: f64| Self { spans, least: ns, likely: ns, most: ns };
-        let (least, most) = (summary.shortest_ns.unwrap_or(0) as f64, summary.most_ns as f64);
-        let mean = summary.total_ns.map(|total| total as f64 / summary.count as f64);
-
-        let mut parts = Vec::new();
-        if count == summary.count {
-            if is_for_mean && let Some(mean) = mean {
-                return vec![exact(count, mean)];
-            }
-            parts.extend([summary.shortest_ns, summary.longest_ns].into_iter().flatten().map(|ns| exact(1, ns as f64)));
-        }
-        if count > parts.len() {
-            parts.push(Self { spans: count - parts.len(), least, likely: mean.unwrap_or(most), most });
-        }
-        parts
     }
 }

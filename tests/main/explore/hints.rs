@@ -289,7 +289,8 @@ fn a_condition_on_one_name_of_an_attribute_sees_the_other() {
         desk.run(&format!("query {input} --where attribute('exact:{old}')>=400")).exits(4);
     }
     for verb in ["analyze spans.jsonl", "diff spans.jsonl spans.parquet"] {
-        desk.run(&format!("{verb} --where {by_old}")).exits(0);
+        desk.run(&format!("{verb} --where {by_old}")).exits(0).says("6 of 6 traces");
+        desk.run(&format!("{verb} --where attribute('exact:{old}')>=400")).exits(4);
     }
     desk.gate(&format!("[[expect]]\nthat = \"spans.count({by_old}) == 0\"")).exits(1);
 }

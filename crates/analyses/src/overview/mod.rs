@@ -18,7 +18,7 @@ pub use {
 };
 
 use crate::calls::waiting::aligned;
-use crate::calls::{Call, Failures, Family, Gap, Operation, Sampling, ServiceCalls, ServiceGraph, UnservedCalls};
+use crate::calls::{Call, Failures, Family, Gap, Operation, ServiceCalls, ServiceGraph, SpanWeights, UnservedCalls};
 use crate::causal::{CausalOutline, Diagnosis, ExactOrder, span_ref};
 use crate::latency::{Bottlenecks, TracePath, costliest_requests};
 use crate::outcome::{
@@ -141,20 +141,21 @@ fn operations<'a>(
 ) -> Vec<OperationStats> {
     let (selves, account) = (graph.self_times(store), graph.family().account(store));
     let is_idle = |span: StoredSpan<'_>| account.is_idle(span) || graph.family().is_stream(span);
-    let sampling = Sampling::new(store);
+    let weights = SpanWeights::new(store);
     let add = |sums: &mut OperationSums, span: StoredSpan<'_>| {
-        sums.count += 1;
-        sums.errors += u64::from(span.has_failed());
+        let count = weights.count(span);
+        sums.count += count;
+        sums.errors += if span.has_failed() { count } else { 0 };
         sums.self_ns = sums.self_ns.saturating_add(if is_idle(span) { 0 } else { selves[span.index()] });
-        sums.weight += sampling.weight(span);
+        sums.weight += weights.in_rate(span);
         if span.is_timed() {
             sums.timed.push(span.index() as u32);
         }
     };
     let stats = |(operation, sums): (Operation, OperationSums)| {
         let OperationSums { count, errors, self_ns: self_total_ns, weight, timed } = sums;
-        let durations = timed.into_iter().map(|span| (store.span(span as usize).duration(), span as usize));
-        let [p50_ns, p90_ns, p99_ns, max_ns] = sampling.quantiles(store, durations, [0.5, 0.9, 0.99, 1.0]);
+        let durations = timed.into_iter().map(|span| store.span(span as usize)).map(|span| (span.duration(), span));
+        let [p50_ns, p90_ns, p99_ns, max_ns] = weights.quantiles(durations, [0.5, 0.9, 0.99, 1.0]);
         let Operation { service, name: operation, .. } = operation.text(store);
         let rate = seconds.map(|seconds| weight / seconds);
         OperationStats { service, operation, count, errors, rate, p50_ns, p90_ns, p99_ns, max_ns, self_total_ns }
@@ -169,12 +170,16 @@ fn dependencies(store: &SpanStore, graph: &CausalOutline, asked: Asked<'_>) -> V
     let is_selected = |call: &Call<'_>| asked(call.callee) || asked(call.caller);
     let services = ServiceGraph::of(store, Call::all(store, graph.family()).filter(is_selected));
     let (services, edges) = services.into_graph().into_nodes_edges();
-    let sampling = Sampling::new(store);
+    let weights = SpanWeights::new(store);
     let dependency = |edge: petgraph::graph::Edge<ServiceCalls>| {
         let [caller, callee] = [edge.source(), edge.target()].map(|service| services[service.index()].weight.clone());
-        let latencies =
-            edge.weight.latencies.iter().zip(&edge.weight.callees).map(|(ns, callee)| (*ns, *callee as usize));
-        let [p50_ns, p99_ns] = sampling.quantiles(store, latencies, [0.5, 0.99]);
+        let latencies = edge
+            .weight
+            .latencies
+            .iter()
+            .zip(&edge.weight.callees)
+            .map(|(ns, callee)| (*ns, store.span(*callee as usize)));
+        let [p50_ns, p99_ns] = weights.quantiles(latencies, [0.5, 0.99]);
         Dependency { caller, callee, calls: edge.weight.calls, errors: edge.weight.errors, p50_ns, p99_ns }
     };
     let mut rows: Vec<Dependency> = edges.into_iter().map(dependency).collect();

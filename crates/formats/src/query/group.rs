@@ -1,7 +1,7 @@
 //! Counts, errors and percentiles of groups of spans, and sums and percentiles of their attributes.
 
 use super::field::{FieldValues, SpanField, compare};
-use crate::calls::{Family, Sampling};
+use crate::calls::{Family, SpanWeights};
 use crate::conditions::{Attribute, AttributeNumbers, is_usage, sum_of_numbers};
 use crate::outcome::QueryRow;
 use crate::statistics::{Histogram, quantiles, weighted_quantile};
@@ -179,22 +179,24 @@ impl Groups {
     }
 
     /// Adds some spans of a store. Once there are more than `exact_durations`, those of large groups go into histograms.
-    pub fn add(&mut self, store: &SpanStore, spans: &[u32], exact_durations: usize) {
+    pub fn add(&mut self, store: &SpanStore, spans: &[u32], weights: &SpanWeights, exact_durations: usize) {
         let fields: Vec<FieldValues> = self.by.par_iter().map(|(field, _)| field.values(store, spans)).collect();
-        let sampling = Sampling::new(store);
         let keys: Vec<_> = self.measures.iter().map(|measure| Attribute::new(store, measure.key())).collect();
         let family = self.measures.iter().any(AttributeMeasure::sums_usage).then(|| Family::new(store));
         let summarize = |members: &[u32]| {
             let each = || members.iter().map(|member| store.span(spans[*member as usize] as usize));
-            let mut group = Group { count: members.len() as u64, ..Group::default() };
+            let mut group = Group::default();
             for span in each() {
-                group.errors += u64::from(span.has_failed());
+                let count = weights.count(span);
+                group.count += count;
+                group.errors += if span.has_failed() { count } else { 0 };
                 if span.is_timed() {
-                    group.durations(sampling.weight(span)).exact.push(span.duration());
+                    weights
+                        .for_each_duration(span, span.duration(), |ns, weight| group.durations(weight).exact.push(ns));
                 }
             }
             for (measure, key) in self.measures.iter().zip(&keys) {
-                let numbers = key.as_ref().map(|key| AttributeNumbers::new(store, &sampling, key, each()));
+                let numbers = key.as_ref().map(|key| AttributeNumbers::new(store, weights.sampling(), key, each()));
                 let measured = numbers.map(|numbers| measure.measure(&numbers, store, family.as_ref()));
                 group.measured.push(measured.unwrap_or_default());
             }

@@ -22,7 +22,11 @@ pub struct BaselineUpdate {
 impl Plan {
     /// Withholds the pass if an entry of an earlier release accepts more than its author has seen: any value, or any key of a group.
     pub(super) fn doubt_broad_entries(&self, report: &mut Report) {
-        let Some(baseline) = self.baseline.as_ref().filter(|_| !self.writes_baseline) else { return };
+        if self.writes_baseline {
+            return;
+        }
+        let Some(baseline) = &self.baseline else { return };
+
         let mut coverage = Coverage::given(Judge::Inputs, 0);
         for entry in baseline.without_values(report) {
             coverage.ask(Doubt::UnmeasuredEntry, 0, &format!("the baseline has no value for `{}`", entry.rule));

@@ -3,36 +3,13 @@
 use causet_checkers::vocabulary::fields::HARMLESS;
 use causet_checkers::vocabulary::is_among;
 use causet_formats::{ReadOptions, UnknownFields};
-use causet_gate::Expression;
+use causet_traces::calls::UnreadFields;
 use causet_traces::store::SpanStore;
 
 /// The most fields that a brief message names.
 const MAX_NAMED: usize = 3;
 /// Fields with these words are named first.
 const OUTCOME_WORDS: [&str; 5] = ["status", "err", "fail", "result", "code"];
-/// A field with one of these in its name may say how spans hang together.
-const RELATION_WORDS: [&str; 8] = ["parent", "caller", "upstream", "child", "ref", "link", "span", "trace"];
-/// And with one of these, what a span is, when it ran, or how many spans it stands for.
-const MEASURE_WORDS: [&str; 18] = [
-    "kind",
-    "type",
-    "role",
-    "service",
-    "component",
-    "app",
-    "name",
-    "op",
-    "unit",
-    "time",
-    "start",
-    "end",
-    "dur",
-    "latency",
-    "elapsed",
-    "sampl",
-    "weight",
-    "count",
-];
 
 /// Fields that a verdict depends on, although nothing says what they mean.
 pub(crate) struct Proviso {
@@ -70,30 +47,10 @@ impl Proviso {
         Some(unread)
     }
 
-    /// For those fields of tables that may have what an expectation reads.
-    ///
-    /// Any field may tell of a failure beside the status. The other facts of a span have one column each, so a further field
-    /// only casts doubt on them if its name does.
-    pub(crate) fn of_expectation<'f>(
-        fields: impl Iterator<Item = &'f str>,
-        that: &Expression,
-        options: &ReadOptions,
-    ) -> Option<Self> {
-        if that.reads_outcomes() {
-            return Self::of_unread(fields, options);
-        }
-
-        let measure_words: &[&str] = if that.reads_only_parents() { &[] } else { &MEASURE_WORDS };
-        let may_matter = |field: &&str| {
-            let field = field.to_lowercase();
-            RELATION_WORDS.iter().chain(measure_words).any(|word| field.contains(word))
-        };
-        Self::of_unread(fields.filter(may_matter), options)
-    }
-
     /// Why the fields of tables leave a verdict unknown, if they do.
     pub(crate) fn denial(store: &SpanStore, options: &ReadOptions) -> Option<String> {
-        Self::of_unread(store.unread_fields(), options).filter(|unread| unread.is_denied).map(|unread| unread.message())
+        let unread = Self::of_unread(UnreadFields::of(store).names(), options)?;
+        unread.is_denied.then(|| unread.message())
     }
 
     /// For a run without a verdict: of many fields, only those that most likely tell an outcome.

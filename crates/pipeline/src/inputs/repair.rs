@@ -20,7 +20,7 @@ pub(crate) fn repairs_of(repaired: &Repaired<'_>) -> Vec<Repair> {
         ),
         if sampling.max_weight() > 1.0 {
             let summary = if sampling.has_item_counts() {
-                "rates, percentiles and the counts of expectations are weighted by `itemCount`"
+                "the counts, rates and percentiles of operations are weighted by `itemCount`"
             } else {
                 "rates and percentiles are weighted by `ot=th`; counts are of recorded spans"
             };

@@ -25,12 +25,11 @@ use causet_checkers::budget::Stop;
 use causet_gate::complete::missing_parents;
 use causet_report::outcome::{Analysis, Extent, Repair};
 use causet_traces::calls::undecided::Undecided;
-use causet_traces::calls::{Family, LooseEnds};
+use causet_traces::calls::{Family, LooseEnds, UnreadFields};
 use causet_traces::causal::CausalOutline;
 use causet_traces::store::SpanStore;
 use changes::Profile;
 use serde::{Deserialize, Serialize};
-use std::collections::BTreeSet;
 use totals::Totals;
 
 /// What groups of whole traces show. The default is the survey of no trace.
@@ -53,7 +52,7 @@ pub(crate) struct Survey {
     untimed_spans: u64,
     loose_ends: LooseEnds,
     /// The fields of tables that nothing has read.
-    unread_fields: BTreeSet<String>,
+    unread_fields: UnreadFields,
 }
 
 impl Survey {
@@ -70,7 +69,7 @@ impl Survey {
         survey.totals = totals;
         survey.loose_ends = LooseEnds::of(store, family);
         survey.undecided = Undecided::among(store, store.undecided_spans().ones());
-        survey.unread_fields = store.unread_fields().into_iter().map(str::to_owned).collect();
+        survey.unread_fields = UnreadFields::of(store);
 
         match policy.purpose {
             Purpose::Analyze => survey.leaked_contexts.extend(leaked_contexts(store, family)),
@@ -159,7 +158,7 @@ impl Survey {
         self.missing_spans += missing_spans;
         self.untimed_spans += untimed_spans;
         self.loose_ends.merge(loose_ends);
-        self.unread_fields.extend(unread_fields);
+        self.unread_fields.merge(unread_fields);
     }
 
     /// Moves the overview of all partitions into an analysis. Tables that only a sample can give stay.
@@ -174,12 +173,12 @@ impl Survey {
 
     /// The unread fields that the verdict of one expectation rests on.
     pub(crate) fn unread_for(&self, that: &causet_gate::Expression, context: &Context) -> Option<Proviso> {
-        Proviso::of_expectation(self.unread_fields.iter().map(String::as_str), that, context.reading())
+        Proviso::of_unread(self.unread_fields.with(that.least_relevant_content()), context.reading())
     }
 
     /// The unread fields that a verdict rests on.
     pub(crate) fn unread(&self, context: &Context) -> Option<Proviso> {
-        Proviso::of_unread(self.unread_fields.iter().map(String::as_str), context.reading())
+        Proviso::of_unread(self.unread_fields.names(), context.reading())
     }
 }
 

@@ -7,7 +7,7 @@ use causet_report::outcome::{
     Analysis, CausalSummary, Dependency, OperationStats, ProblemCount, SlowTrace, Summary, Tables,
 };
 use causet_report::statistics::{Histogram, weighted_quantile};
-use causet_traces::calls::{Call, Family, Operation, Sampling, ServiceGraph, UnservedCalls};
+use causet_traces::calls::{Call, Family, Operation, ServiceGraph, SpanWeights, UnservedCalls};
 use causet_traces::causal::CausalOutline;
 use causet_traces::extract;
 use causet_traces::store::{SpanStore, StoredSpan};
@@ -96,11 +96,11 @@ impl Totals {
     }
 
     fn add_durations(&mut self, store: &SpanStore, family: &Family, filter: &Filter) {
-        let sampling = Sampling::new(store);
+        let weights = SpanWeights::new(store);
         let add = |calls: &mut Calls, span| {
-            calls.weight += sampling.weight(span);
+            calls.weight += weights.in_rate(span);
             if span.is_timed() {
-                calls.add_duration(span.duration(), sampling.weight(span));
+                weights.for_each_duration(span, span.duration(), |ns, weight| calls.add_duration(ns, weight));
             }
         };
         let spans = store.iter().filter(|span| filter.matches(*span));
@@ -114,7 +114,8 @@ impl Totals {
             let calls = row(&mut self.dependencies, caller, callee);
             calls.merge(Calls { count: edge.weight.calls, errors: edge.weight.errors, ..Calls::default() });
             for (ns, callee) in edge.weight.latencies.iter().zip(&edge.weight.callees) {
-                calls.add_duration(*ns, sampling.weight(store.span(*callee as usize)));
+                let callee = store.span(*callee as usize);
+                weights.for_each_duration(callee, *ns, |ns, weight| calls.add_duration(ns, weight));
             }
         }
     }

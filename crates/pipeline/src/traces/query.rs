@@ -8,11 +8,11 @@ use causet_formats::query::{AttributeMeasure, GroupOrder, Groups, SpanField};
 use causet_formats::traces::parquet::OutlineNeeds;
 use causet_report::outcome::{Extent, Filtered, MatchingTrace, QueryRow, RemarkKind, Repair, Report, Unknown};
 use causet_report::registry::suggest;
-use causet_traces::calls::{Sampling, Summaries};
+use causet_traces::calls::{Sampling, SpanWeights, Summaries};
 use causet_traces::conditions::syntax::Node;
 use causet_traces::conditions::{
-    Attribute, attribute_keys, concerns_outcome, concerns_relatives, doubtful_names, event_attribute, event_keys_for,
-    event_keys_in, is_among, is_similar, keys_behind, keys_in, naming_keys, quotations_in,
+    Attribute, Names, attribute_keys, concerns_outcome, concerns_relatives, doubtful_names, event_attribute,
+    event_keys_for, event_keys_in, is_among, is_similar, keys_behind, keys_in, naming_keys, quotations_in,
 };
 use causet_traces::store::{SpanStore, Synopsis};
 use rayon::prelude::*;
@@ -127,6 +127,8 @@ pub(crate) struct QueryTally<'a> {
     undecided: Undecided,
     /// For each measure: the spans with a value that is not a number.
     not_numbers: Vec<usize>,
+    /// The spans that summaries have replaced, and of which it is not known whether they match.
+    replaced: usize,
     latest_end: u64,
     /// The starts of the matching spans, which only a page needs.
     starts: Option<RangeInclusive<u64>>,
@@ -162,6 +164,7 @@ impl<'a> QueryTally<'a> {
             filtered,
             undecided,
             not_numbers,
+            replaced: 0,
             latest_end: 0,
             starts: None,
             keys_of_events: BTreeSet::new(),
@@ -236,11 +239,12 @@ impl<'a> QueryTally<'a> {
         if store.has_empty_inputs() {
             return Ok(());
         }
+        let weights = self.options.traces.is_none().then(|| self.weights(store, &selected, context));
         let (spans, undecided) =
             meeting(store, selected, self.options, &self.parsed.0, context).map_err(Error::Condition)?;
         let spans = in_groups(named, spans, &self.parsed.1, &self.options.only_groups);
-        if self.options.traces.is_none() {
-            self.groups.add(named, &spans, exact_durations);
+        if let Some(weights) = weights {
+            self.groups.add(named, &spans, &weights, exact_durations);
         }
         if let Some(list) = &mut self.list {
             list.add(store, &spans);
@@ -260,6 +264,31 @@ impl<'a> QueryTally<'a> {
             self.starts = starts.clone().min().zip(starts.max()).map(|(first, last)| first..=last);
         }
         Ok(())
+    }
+
+    /// A summary counts for all its spans only if the query reads nothing in which they may have differed.
+    fn weights(&mut self, store: &SpanStore, selected: &[u32], context: &Context) -> SpanWeights {
+        let summaries = Summaries::new(store);
+        if summaries.is_empty() || !self.reads_details(store, context) {
+            return SpanWeights::new(store);
+        }
+
+        let among_selected = selected.iter().filter_map(|span| summaries.of(*span as usize));
+        self.replaced += among_selected.map(|summary| summary.count - 1).sum::<usize>();
+        SpanWeights::with_single_summaries(store)
+    }
+
+    /// Whether the query reads more of a span than its names, kind, outcome and times.
+    fn reads_details(&self, store: &SpanStore, context: &Context) -> bool {
+        let (conditions, ..) = &self.parsed;
+        if !self.keys().is_empty() || conditions.iter().any(concerns_relatives) {
+            return true;
+        }
+
+        // A quotation that is no name is searched for in the attributes.
+        let Names { services, operations, .. } = Names::new(store, context.routes());
+        let is_name = |text: &str| services.iter().chain(&operations).any(|name| store.text(*name) == text);
+        !conditions.iter().flat_map(quotations_in).all(is_name)
     }
 
     /// Adds the last traces, which come with the account of all inputs.
@@ -315,6 +344,11 @@ impl<'a> QueryTally<'a> {
         report.remark("--where", RemarkKind::Warning, doubtful_names(&keys, store));
         report.remark("--where", RemarkKind::Warning, absent(store, keys));
         self.undecided.note(conditions.iter().any(concerns_relatives), &mut report);
+        if self.replaced > 0 {
+            let text =
+                format!("not counted: {} spans that summaries have replaced, whose attributes are lost", self.replaced);
+            report.remark("summaries", RemarkKind::Warning, [text]);
+        }
         for (measure, others) in measures.iter().zip(self.not_numbers) {
             let flag = if matches!(measure, AttributeMeasure::Sum(_)) { "--sum" } else { "--percentiles" };
             report.remark(flag, RemarkKind::Warning, doubtful_names(&[measure.key()], store));

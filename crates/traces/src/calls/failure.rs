@@ -13,6 +13,9 @@ pub const UNDECIDED_KEY: &str = "causet.outcome.undecided";
 
 /// The fields of its record that nothing has read, separated by `, `.
 pub const UNREAD_KEY: &str = "causet.unread";
+/// The attribute in which the reader of a table says that it has kept the values of the unread fields. It is true if the unit of
+/// the span's duration is stated, so that none of them can be that unit.
+pub const STATED_UNIT_KEY: &str = "causet.unit_is_stated";
 
 /// The attributes and events that tell failures, as symbols of a store.
 pub struct Failures {

@@ -14,7 +14,7 @@
 //!   which no span of the trace runs (`gaps.rs`).
 //! - A *job* handles a message, also in a linked trace (`continuations.rs`). A span that only receives or settles messages is no job
 //!   (`transport.rs`).
-//! - A span may stand for several: after sampling (`sampling.rs`), or as their *summary* (`summaries.rs`).
+//! - A span may stand for several: after sampling (`sampling.rs`), or as their *summary* (`summaries.rs`). `weights.rs` combines the two.
 //! - Spans inside a process are transparent (`reduction.rs`). Each failure, and each stretch of a request's time, belongs to
 //!   one of the others (`account.rs`).
 //!
@@ -58,10 +58,12 @@ mod timeouts;
 mod transport;
 #[doc(hidden)]
 pub mod undecided;
+mod unread;
 mod unserved;
 mod waiters;
 #[doc(hidden)]
 pub mod waiting;
+mod weights;
 mod work;
 
 #[doc(hidden)]
@@ -112,11 +114,15 @@ pub use request::RequestKinds;
 pub use sampling::Sampling;
 pub use service_graph::{ServiceCalls, ServiceGraph};
 #[doc(hidden)]
-pub use summaries::{Summaries, Summary};
+pub use summaries::{DurationPart, Summaries, Summary};
 #[doc(hidden)]
 pub use timeouts::Departure;
 #[doc(hidden)]
+pub use unread::{FieldContent, UnreadFields};
+#[doc(hidden)]
 pub use unserved::UnservedCalls;
+#[doc(hidden)]
+pub use weights::SpanWeights;
 #[doc(hidden)]
 pub use work::Works;
 

@@ -8,7 +8,7 @@
 
 use super::Family;
 use super::summaries::whole_number;
-use crate::statistics::{grouped, quantiles, weighted_quantile};
+use crate::statistics::grouped;
 use crate::store::{Any, SpanStore, StoredSpan, Sym};
 use causet_checkers::order::Sort;
 use foldhash::HashMap;
@@ -125,22 +125,6 @@ impl Sampling {
             }
         }
         weights
-    }
-
-    /// Ascending quantiles of durations, each of which comes with the position of its span; zeros if there are none.
-    #[doc(hidden)]
-    pub fn quantiles<const N: usize>(
-        &self,
-        store: &SpanStore,
-        durations: impl Iterator<Item = (u64, usize)>,
-        ascending: [f64; N],
-    ) -> [u64; N] {
-        if self.by_trace.is_empty() {
-            return quantiles(&mut durations.map(|(ns, _)| ns).collect::<Vec<_>>(), ascending);
-        }
-        let mut weighted: Vec<(u64, f64)> = durations.map(|(ns, span)| (ns, self.weight(store.span(span)))).collect();
-        weighted.order_by_number(|(ns, _)| *ns);
-        ascending.map(|q| weighted_quantile(&weighted, q).unwrap_or(0))
     }
 }
 

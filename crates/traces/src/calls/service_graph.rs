@@ -1,6 +1,6 @@
 //! Which service calls which.
 
-use super::{Call, Family};
+use super::{Call, Family, SpanWeights};
 use crate::statistics::collected;
 use crate::store::{SpanStore, StoredSpan};
 use foldhash::HashMap;
@@ -33,15 +33,15 @@ pub struct ServiceCalls {
 
 impl ServiceCalls {
     #[inline]
-    fn add(&mut self, call: Call<'_>) {
-        self.calls += 1;
+    fn add(&mut self, call: Call<'_>, count: u64) {
+        self.calls += count;
         if let Some(latency) = call.latency() {
             self.latencies.push(latency);
             self.callees.push(call.callee.index() as u32);
         }
         if call.has_failed() {
-            self.errors += 1;
-            self.propagated_errors += u64::from(call.callee.has_failed() && call.caller.has_failed());
+            self.errors += count;
+            self.propagated_errors += count * u64::from(call.callee.has_failed() && call.caller.has_failed());
         }
     }
 }
@@ -57,7 +57,9 @@ impl ServiceGraph {
         let mut services = Self::default();
         let between = calls.filter(|call| call.is_between_services());
         let pairs = between.map(|call| ([call.caller, call.callee].map(StoredSpan::service), call));
-        for (ends, calls) in collected(pairs, ServiceCalls::add) {
+        let weights = SpanWeights::new(store);
+        let add = |calls: &mut ServiceCalls, call: Call<'a>| calls.add(call, weights.count(call.callee));
+        for (ends, calls) in collected(pairs, add) {
             let [caller, callee] = ends.map(|service| services.node(store.text(service)));
             services.graph.add_edge(caller, callee, calls);
         }

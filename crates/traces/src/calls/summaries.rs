@@ -20,6 +20,36 @@ pub struct Summary {
     pub most_ns: u64,
 }
 
+/// Some of the spans of a summary, and how long each took.
+#[doc(hidden)]
+pub struct DurationPart {
+    pub spans: usize,
+    pub least: f64,
+    pub likely: f64,
+    pub most: f64,
+}
+
+impl Summary {
+    /// The durations of `count` of its spans. Only the extremes and the mean of all are recorded.
+    pub fn durations(self, count: usize, is_for_mean: bool) -> Vec<DurationPart> {
+        let exact = |spans: usize, ns: f64| DurationPart { spans, least: ns, likely: ns, most: ns };
+        let (least, most) = (self.shortest_ns.unwrap_or(0) as f64, self.most_ns as f64);
+        let mean = self.total_ns.map(|total| total as f64 / self.count as f64);
+
+        let mut parts = Vec::new();
+        if count == self.count {
+            if is_for_mean && let Some(mean) = mean {
+                return vec![exact(count, mean)];
+            }
+            parts.extend([self.shortest_ns, self.longest_ns].into_iter().flatten().map(|ns| exact(1, ns as f64)));
+        }
+        if count > parts.len() {
+            parts.push(DurationPart { spans: count - parts.len(), least, likely: mean.unwrap_or(most), most });
+        }
+        parts
+    }
+}
+
 /// The summaries of a store, by their positions.
 #[derive(Clone, Debug, Default)]
 #[doc(hidden)]

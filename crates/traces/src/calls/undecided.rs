@@ -4,12 +4,11 @@
 
 use super::Failures;
 use super::failure::SpanOutcome;
-pub use super::failure::{CONTRADICTION_KEY, UNDECIDED_KEY, UNREAD_KEY};
+pub use super::failure::{CONTRADICTION_KEY, STATED_UNIT_KEY, UNDECIDED_KEY, UNREAD_KEY};
 use super::protocols::CODE_KEYS;
 use crate::store::{Any, SpanStore, StoredSpan, Sym};
 use crate::units::counted;
 use fixedbitset::FixedBitSet;
-use std::collections::BTreeSet;
 
 /// Whether the conventions define an attribute as a part of the outcome. It may be absent while all is well.
 pub fn is_outcome_key(key: &str) -> bool {
@@ -116,14 +115,5 @@ impl SpanStore {
             }
             SpanOutcome::Succeeded | SpanOutcome::Failed => return None,
         })
-    }
-
-    /// The fields that the readers of tables have not read.
-    #[doc(hidden)]
-    pub fn unread_fields(&self) -> BTreeSet<&str> {
-        let Some(key) = self.key(UNREAD_KEY) else { return BTreeSet::new() };
-        let list = |span: StoredSpan<'_>| if let Any::Str(list) = span.attribute(key)? { Some(list) } else { None };
-        let lists: BTreeSet<Sym> = self.iter().filter_map(list).collect();
-        lists.into_iter().flat_map(|list| self.text(list).split(", ")).collect()
     }
 }

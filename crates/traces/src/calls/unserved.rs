@@ -41,6 +41,7 @@ impl UnservedCalls {
     /// Those of the selected client spans. O(spans).
     pub fn of(store: &SpanStore, family: &Family, is_selected: impl Fn(StoredSpan<'_>) -> bool) -> Self {
         let (calls, addresses) = (family.reduced(store), family.addresses(store));
+        let weights = super::SpanWeights::new(store);
         let mut answered: BTreeSet<(usize, Sym)> = BTreeSet::new();
         let mut unserved: BTreeMap<(usize, Sym), Count> = BTreeMap::new();
         for call in store.iter().filter(|span| span.kind() == SpanKind::Client && !calls.is_inner(*span)) {
@@ -52,7 +53,8 @@ impl UnservedCalls {
             if let Some(child) = calls.children_of(call).next() {
                 answered.insert((address, child.service()));
             } else if is_selected(call) {
-                let count = Count { calls: 1, errors: u64::from(call.has_failed()) };
+                let calls = weights.count(call);
+                let count = Count { calls, errors: if call.has_failed() { calls } else { 0 } };
                 unserved.entry((address, call.service())).or_default().add(count);
             }
         }

@@ -1,6 +1,6 @@
 //! `error-status`: operations whose calls fail, and where those errors began.
 
-use crate::calls::{Because, Failures, Operation, Sampling};
+use crate::calls::{Because, Failures, Operation, SpanWeights};
 use crate::causal::span_ref;
 use crate::detect::prelude::*;
 use crate::store::StoredSpan;
@@ -21,7 +21,7 @@ pub(crate) const DETECTOR: Detector = Detector {
 
 /// Index in [`Counts::sums`] of errors that no other failed span explains.
 const ORIGINS: usize = 0;
-/// Indices of the calls and errors that sampling left out, in thousandths.
+/// Indices of the calls and errors that sampling or pruning left out, in thousandths.
 const UNRECORDED_CALLS: usize = 1;
 const UNRECORDED_ERRORS: usize = 2;
 const THOUSAND: f64 = 1000.0;
@@ -85,10 +85,10 @@ fn tally<'a>(view: &View<'a>, _: &Thresholds) -> Tally {
             ..Counts::default()
         }
     });
-    let sampling = Sampling::new(store);
-    if sampling.max_weight() > 1.0 {
+    let weights = SpanWeights::new(store);
+    if !weights.are_all_one() {
         let add = |sums: &mut [u64; 3], span: StoredSpan<'_>| {
-            let unrecorded = ((sampling.weight(span) - 1.0) * THOUSAND) as u64;
+            let unrecorded = ((weights.in_rate(span) - 1.0) * THOUSAND) as u64;
             sums[UNRECORDED_CALLS] = sums[UNRECORDED_CALLS].saturating_add(unrecorded);
             sums[UNRECORDED_ERRORS] = sums[UNRECORDED_ERRORS].saturating_add(unrecorded * u64::from(has_failed(span)));
         };

@@ -37,7 +37,11 @@ fn tally(view: &View<'_>, thresholds: &Thresholds) -> Tally {
     let generation = store.key("gen_ai.operation.name");
     let function = store.key("causet.op.f");
     let mut loops = Vec::new();
-    for (parent, calls) in repeated_calls(view, least, |call| Some(view.identity(call))) {
+    let summaries = view.graph.family().summaries(store);
+    let size = |call: &u32| summaries.of(*call as usize).map_or(1, |summary| summary.count);
+    let recorded =
+        repeated_calls(view, least, |call| summaries.of(call as usize).is_none().then(|| view.identity(call)));
+    for (parent, calls) in recorded.into_iter().chain(summarized_loops(view)) {
         let first = store.span(calls[0] as usize);
         let leaves = |call: &&u32| {
             let call = store.span(**call as usize);
@@ -46,7 +50,8 @@ fn tally(view: &View<'_>, thresholds: &Thresholds) -> Tally {
                 || databases.is_named_by(call)
         };
         let fine = |call: &&u32| !view.has_failed(**call);
-        let enough = calls.iter().filter(leaves).count() >= least && calls.iter().filter(fine).count() >= least;
+        let enough = calls.iter().filter(leaves).map(size).sum::<usize>() >= least
+            && calls.iter().filter(fine).map(size).sum::<usize>() >= least;
         // Each turn of a conversation with a model needs the one before it.
         let operation = generation.and_then(|key| first.attribute(key));
         let is_conversation = matches!(operation, Some(Any::Str(name)) if store.text(name) != "embeddings");
@@ -63,7 +68,7 @@ fn tally(view: &View<'_>, thresholds: &Thresholds) -> Tally {
 
     // A caller with a loop for each of several statements counts once, or else its share would be divided among them.
     for (LoopOwner { parent, names }, loops) in crate::statistics::grouped(loops.into_iter()) {
-        let calls: usize = loops.iter().map(Vec::len).sum();
+        let calls: usize = loops.iter().flatten().map(size).sum();
         let counts = Counts {
             calls: calls as u64,
             found: Examples::new(store, std::iter::once((0, parent as u32))),
@@ -74,6 +79,23 @@ fn tally(view: &View<'_>, thresholds: &Thresholds) -> Tally {
         tally.add(named(store, &names), counts);
     }
     tally
+}
+
+/// Span pruning replaces the calls of a loop with one summary. Each comes after its caller.
+fn summarized_loops(view: &View<'_>) -> Vec<(usize, Vec<u32>)> {
+    let summaries = view.graph.family().summaries(view.store);
+    let mut loops = Vec::new();
+    for (call, summary) in summaries.all() {
+        let Some(parent) = view.reduced.parent(call) else { continue };
+        // If the callers were summarized too, it is not known how the calls were spread among them.
+        let has_one_caller = summaries.of(parent).is_none();
+        // Calls that overlap take longer in sum than their summary lasts.
+        let is_sequential = summary.total_ns.is_some_and(|total_ns| total_ns <= view.store.span(call).duration());
+        if has_one_caller && is_sequential {
+            loops.push((parent, vec![call as u32]));
+        }
+    }
+    loops
 }
 
 /// The time that some loops take. They may run beside each other, so their times can't be added.

@@ -5,7 +5,7 @@
 
 use super::mapping::Declared;
 use super::values::{is_missing, is_raised, truth};
-use crate::calls::undecided::{CONTRADICTION_KEY, UNDECIDED_KEY, UNREAD_KEY, is_outcome_key};
+use crate::calls::undecided::{CONTRADICTION_KEY, STATED_UNIT_KEY, UNDECIDED_KEY, UNREAD_KEY, is_outcome_key};
 use crate::calls::{grpc_code_named, is_grpc_server_error};
 use crate::text::names::{plain_name, words_of};
 use crate::text::times::magnitude;
@@ -94,6 +94,8 @@ pub(super) struct OutcomeFields {
     pub(super) has_schema: bool,
     /// Whether a status that is a number is OTLP's.
     pub(super) has_otlp_codes: bool,
+    /// Whether the record states the unit of its duration, or has an end instead.
+    pub(super) states_unit: bool,
     /// Whether a field would show a failure, and does not.
     pub(super) denies_failure: bool,
     /// The fields that state a success and a failure, with their values.
@@ -216,10 +218,12 @@ impl OutcomeFields {
                 Some(_) => {}
             }
         }
-        let mut add = |key: &str, text: &str| pairs.push((key.to_owned(), Value::str(text)));
         if !self.unread.is_empty() {
-            add(UNREAD_KEY, &self.unread.join(", "));
+            pairs.push((UNREAD_KEY.to_owned(), Value::str(&self.unread.join(", "))));
+            pairs.push((STATED_UNIT_KEY.to_owned(), Value::Bool(self.states_unit)));
         }
+
+        let mut add = |key: &str, text: &str| pairs.push((key.to_owned(), Value::str(text)));
         if let Some(error) = &declared.failure {
             self.message = truth(error).is_none().then(|| error.clone());
             return 2;

@@ -235,6 +235,12 @@ impl<'r> Found<'r> {
             && field(self.record, "spanname").is_some()
     }
 
+    /// Whether the length of the span needs no guess at a unit. The magnitude of a time since 1970 shows its own.
+    pub(super) fn states_unit(&self) -> bool {
+        let duration_has_unit = matches!(self.slots[Role::Duration as usize], Some((.., Some(_))));
+        self.get(Role::End).is_some() || duration_has_unit || self.has_clickhouse_duration()
+    }
+
     fn has_all(&self, names: &[&str]) -> bool {
         names.iter().all(|name| fields(self.record).any(|(own, _)| own == *name))
     }

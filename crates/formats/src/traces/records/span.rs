@@ -269,6 +269,7 @@ impl SpanRecords {
         let kind = kind.and_then(Result::ok);
         let mut said = OutcomeFields::default();
         said.is_server = kind.is_some_and(|kind| KINDS[kind] == "server");
+        said.states_unit = found.states_unit();
         said.has_schema = self.is_of_exporter || found.has_schema(has_process);
         said.has_otlp_codes = self.is_of_exporter || found.is_of_sdk();
         // In a schema, a status may be absent if it is unset. A vendor's record has one if it says anything.
