@@ -3,7 +3,7 @@
 use super::findings::{Finding, Oddity};
 use super::transactions::{Fate, Guess, Key, NONE, Read, Span, Transactions, Version};
 use super::version_ids::VersionIds;
-use crate::history::{Action, History, LIST, NIL, Operation, Status, Step, Steps, Value};
+use crate::history::{Action, History, LIST, NIL, OPEN, Operation, Status, Step, Steps, Value};
 use crate::intern::HASHER;
 use crate::models::Unsupported;
 use crate::order::PackedLists;
@@ -23,6 +23,10 @@ impl<'h> Transactions<'h> {
         guess: Option<Guess>,
     ) -> Result<Self, Unsupported> {
         let mut reading = Reading::new(history, initial.or(history.initial()), guess)?;
+        if history.begins_late() {
+            reading.find_starts();
+        }
+
         for transaction in 0..reading.made.len() as u32 {
             reading.writes_of(transaction);
         }
@@ -76,8 +80,10 @@ struct Last {
 struct Reading<'h> {
     made: Transactions<'h>,
     steps: &'h Steps,
-    /// The number of the initial value of registers.
-    start: u32,
+    /// By key: the number of the value that stands for the initial version of a register.
+    starts: Vec<u32>,
+    /// By key: whether a later write repeats its start, so that only the times say that it is one.
+    repeats_start: Vec<bool>,
     ids: VersionIds,
     lists: Vec<ListRead<'h>>,
     /// Reads of registers that did not return the reader's own write, with their readers.
@@ -135,7 +141,8 @@ impl<'h> Reading<'h> {
             last: vec![nobody; steps.keys.len()],
             made,
             steps,
-            start,
+            starts: steps.keys.iter().map(|key| key.initial.unwrap_or(start)).collect(),
+            repeats_start: vec![false; steps.keys.len()],
             ids: VersionIds::new(steps.values.len() + 1),
             lists: Vec::new(),
             internal: Vec::new(),
@@ -176,7 +183,7 @@ impl<'h> Reading<'h> {
         let mut version = Version::of(key, transaction, value);
         // A write of the initial value makes reads of it ambiguous.
         let mut initial = made.keys[key as usize].initial;
-        let is_initial = value == self.steps.keys[key as usize].initial.unwrap_or(self.start) && !list;
+        let is_initial = value == self.starts[key as usize] && !list;
         let known = if is_initial { &mut initial } else { self.ids.of(&made.versions, key, value, fresh) };
         if *known != fresh {
             let first = &mut made.versions[*known as usize];
@@ -200,6 +207,67 @@ impl<'h> Reading<'h> {
             }
         }
         made.versions.push(version);
+    }
+
+    /// Lets each register of a running system begin with the earliest value that was read before anybody wrote it. A later
+    /// write may repeat that value, and is then a twin of the initial version.
+    ///
+    /// Spans are recorded in batches, so the first such read in the history may be a later one. If that took the start, the blame
+    /// would fall on a read that came before any write was lost.
+    fn find_starts(&mut self) {
+        let first_writers = self.first_writers();
+        let is_open = Vec::from_iter(self.made.keys.iter().map(|key| !key.list && !key.is_known));
+        let mut first_returns = vec![OPEN; is_open.len()];
+        let mut writers = vec![NONE; is_open.len()];
+
+        for transaction in 0..self.made.len() as u32 {
+            let Span { ret, is_sure, .. } = *self.made.span(transaction);
+            if !is_sure || !self.made.is_committed(transaction) {
+                continue;
+            }
+
+            for &Step { key, value, action } in self.steps_of(transaction) {
+                let at = key as usize;
+                if action != Action::Read {
+                    writers[at] = transaction;
+                }
+                if !is_open[at] || writers[at] == transaction || ret >= first_returns[at] {
+                    continue;
+                }
+
+                let Key { initial, is_written, .. } = self.made.keys[at];
+                let first_writer = first_writers.get(&(key, value)).copied();
+                let is_old = match first_writer {
+                    Some(writer) => writer == transaction || self.made.span(writer).call > ret,
+                    None => is_written || !self.is_empty_list(value),
+                };
+                if is_old {
+                    first_returns[at] = ret;
+                    self.starts[at] = value;
+                    self.repeats_start[at] = first_writer.is_some();
+                    self.made.keys[at].is_known = true;
+                    self.made.versions[initial as usize].value = value;
+                }
+            }
+        }
+    }
+
+    /// By key and value: the earliest transaction that writes it.
+    fn first_writers(&self) -> HashMap<(u32, u32), u32, FixedState> {
+        let mut first_writers = HashMap::with_hasher(HASHER);
+        for transaction in 0..self.made.len() as u32 {
+            for step in self.steps_of(transaction).iter().filter(|step| step.action != Action::Read) {
+                let first = first_writers.entry((step.key, step.value)).or_insert(transaction);
+                if self.made.span(transaction).call < self.made.span(*first).call {
+                    *first = transaction;
+                }
+            }
+        }
+        first_writers
+    }
+
+    fn is_empty_list(&self, value: u32) -> bool {
+        self.steps.values[value as usize].as_list().is_some_and(<[Value]>::is_empty)
     }
 
     /// What the writer of a version appended to the same list just before it, or [`NONE`].
@@ -244,7 +312,7 @@ impl<'h> Reading<'h> {
     #[inline]
     fn find(&mut self, key: u32, value: u32) -> Option<u32> {
         let Key { list, initial, .. } = self.made.keys[key as usize];
-        let version = match value == self.steps.keys[key as usize].initial.unwrap_or(self.start) && !list {
+        let version = match value == self.starts[key as usize] && !list {
             true => initial,
             false => self.ids.find(&self.made.versions, key, value)?,
         };
@@ -284,11 +352,16 @@ impl<'h> Reading<'h> {
         if let Some(version) = version.filter(|&version| version != initial) {
             return Some(version);
         }
-        if !is_written && self.steps.values[value as usize].as_list().is_some_and(<[Value]>::is_empty) {
+        if !is_written && self.is_empty_list(value) {
             return None; // a list that nobody appended to
         }
         if is_known && self.made.version(initial).value != value {
-            self.note(Oddity::Unwritten { key, value }, reader);
+            // At a level without real time, this value may be the start instead.
+            if self.repeats_start[key as usize] {
+                self.assume_initial(key, value);
+            } else {
+                self.note(Oddity::Unwritten { key, value }, reader);
+            }
             return None;
         }
         // In a running system, each row has a start of its own.

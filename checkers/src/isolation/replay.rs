@@ -116,10 +116,7 @@ fn returns(transactions: &Transactions<'_>, read: &Step, committed: &[u32], own:
         Some(&value) => value == read.value,
         None if key.initial.is_some() => key.initial == Some(read.value),
         // In a running system, each row has a start of its own.
-        None if transactions.history.begins_late()
-            && read.value != NIL
-            && transactions.keys[read.key as usize].is_known =>
-        {
+        None if transactions.history.begins_late() && transactions.keys[read.key as usize].is_known => {
             read.value == transactions.version(transactions.keys[read.key as usize].initial).value
         }
         None => {
