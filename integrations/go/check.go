@@ -20,8 +20,9 @@ type TestingT interface {
 // AssertHolds ends the test with the error of [Recorder.Check], if there is one. It logs the warnings of a history
 // that holds. Under `causet gate --run`, a failure reaches the reports of the gate too.
 //
-// With "--config" among the flags, it also passes if the suppressions of that causet.toml accept every
-// violation. They know the history by the name of the test.
+// With "--config" among the flags, it also passes if the baseline and the suppressions of that causet.toml accept
+// every violation. They know the history by the path of [Recorder.SaveAs] if a check of the gate reads that file, and
+// otherwise by the name of the test.
 func (r *Recorder) AssertHolds(t TestingT, flags ...string) {
 	t.Helper()
 	test := "test"
@@ -50,21 +51,37 @@ func (r *Recorder) Check(flags ...string) error {
 	return err
 }
 
+// SaveAs makes [Recorder.Check] and [Recorder.AssertHolds] write the history to this file, and keep it. If the file
+// is an input of the gate, `causet baseline write` can accept its violations for the assertion too.
+func (r *Recorder) SaveAs(path string) {
+	r.mutex.Lock()
+	defer r.mutex.Unlock()
+	r.savedAs = path
+}
+
+// historyPath is the file of SaveAs, or else one in this temporary folder.
+func (r *Recorder) historyPath(folder string) string {
+	r.mutex.Lock()
+	defer r.mutex.Unlock()
+	if r.savedAs != "" {
+		return r.savedAs
+	}
+	return filepath.Join(folder, "history.jsonl")
+}
+
 // check tells the gate of a failure only in an assertion, which ends the test; otherwise the caller may expect it.
 func (r *Recorder) check(test string, isAssertion bool, flags []string) (warnings string, err error) {
 	folder, err := os.MkdirTemp("", "causet-")
 	if err != nil {
 		return "", err
 	}
-	history, report := filepath.Join(folder, "history.jsonl"), filepath.Join(folder, "report.json")
+	history, report := r.historyPath(folder), filepath.Join(folder, "report.json")
 	if err := r.WriteFile(history); err != nil {
 		os.RemoveAll(folder)
 		return "", err
 	}
 
 	arguments := []string{"check", history, "--color=never", "--report=text", "--report=json=" + report}
-	// An older command would warn of a field that it does not know.
-	arguments = append(arguments, "--ignore-field=time_unit", "--ignore-field=recorder")
 	usesBaseline := isAssertion && namesConfig(flags)
 	if usesBaseline {
 		arguments = append(arguments, "--assertion="+test)
@@ -87,10 +104,12 @@ func (r *Recorder) check(test string, isAssertion bool, flags []string) (warning
 	if err == nil || isAssertion {
 		tellGate(test, report, err == nil)
 	}
+	if err == nil || filepath.Dir(history) != folder {
+		os.RemoveAll(folder)
+	}
 	if err != nil {
 		return "", fmt.Errorf("%w; the history is in %s\n%s", err, history, text)
 	}
-	os.RemoveAll(folder)
 	return warnings, nil
 }
 

@@ -73,6 +73,7 @@ type Recorder struct {
 	lines     []line
 	faults    []faultLine
 	lastNanos int64
+	savedAs   string
 	// The first misuse or unrecordable value. A history with one is never written.
 	err error
 }

@@ -404,3 +404,39 @@ func TestAnAssertionThatNamesTheConfigurationUsesItsSuppressions(t *testing.T) {
 		expect(t, recorder, "got violated", "--config", config)
 	}
 }
+
+func TestAnAssertionOnASavedHistoryUsesTheBaseline(t *testing.T) {
+	t.Setenv("TMPDIR", t.TempDir())
+	project := t.TempDir()
+	config := filepath.Join(project, "causet.toml")
+	if err := os.WriteFile(config, []byte("[[check]]\ninputs = [\"histories\"]\nmodel = \"kv\"\n"), 0o600); err != nil {
+		t.Fatal(err)
+	}
+
+	// assertStaleRead returns the failures of a test that reads an old value of this key.
+	assertStaleRead := func(key string) string {
+		recorder := NewRecorder()
+		recorder.SaveAs(filepath.Join(project, "histories", "kv.jsonl"))
+		ann := recorder.Client("ann")
+		ann.Invoke("put", key, 1).OK(nil)
+		ann.Invoke("put", key, 2).OK(nil)
+		ann.Invoke("get", key, nil).OK(1)
+
+		seen := new(log)
+		recorder.AssertHolds(seen, "--config", config)
+		return seen.failures
+	}
+
+	if failures := assertStaleRead("x"); !strings.Contains(failures, "stale read of") {
+		t.Fatalf("before the baseline: got %q", failures)
+	}
+	if text, err := exec.Command(command.Name(), "baseline", "write", "--config", config).CombinedOutput(); err != nil {
+		t.Fatalf("%v: %s", err, text)
+	}
+	if failures := assertStaleRead("x"); failures != "" {
+		t.Errorf("the accepted bug: got %q", failures)
+	}
+	if failures := assertStaleRead("y"); !strings.Contains(failures, "stale read of") {
+		t.Errorf("another key: got %q", failures)
+	}
+}

@@ -1,5 +1,4 @@
-//! The faults that a test has marked, and whether each was tested. `causet run` shares [`FaultTally`], and has rules of its own for
-//! a system that does not recover.
+//! The faults that a test has marked, and whether each was tested. `causet run` judges its own faults by the same [`FaultTally`].
 
 use super::{History, OPEN, Status};
 use crate::order::Sort;
@@ -31,15 +30,25 @@ pub struct Success {
 pub struct FaultTally {
     pub during: u64,
     pub after: u64,
+    /// Whether any operation was called after its end.
+    pub is_followed_by_calls: bool,
 }
 
 impl FaultTally {
     /// The fewest successful operations that test a fault.
     pub const MIN: u64 = 5;
 
-    /// A system may stop during a fault, but must then work after it.
-    pub fn is_tested(self) -> bool {
-        self.during >= Self::MIN || self.after >= Self::MIN
+    /// Why the fault was not tested, if so. A system may stop during a fault, but must then work after it.
+    pub fn shortfall(self, fault: &str) -> Option<String> {
+        // What succeeded during it may have come before it took effect.
+        if self.after == 0 && self.is_followed_by_calls {
+            return Some(format!("no operation succeeded after the fault {fault}, so it was not tested"));
+        }
+
+        let is_tested = self.during >= Self::MIN || self.after >= Self::MIN;
+        (!is_tested).then(|| {
+            format!("too few operations succeeded during or after the fault {fault}: a pass needs {}", Self::MIN)
+        })
     }
 }
 
@@ -77,9 +86,11 @@ impl History {
 
         let succeeded = self.operations().iter().filter(|op| op.status == Status::Ok);
         let successes = Successes::new(succeeded.map(|op| Success { call: op.call, ret: op.ret }).collect());
+        let last_call = self.all.iter().map(|op| op.call).max().unwrap_or(i64::MIN);
         let tally = |fault: &MarkedFault| FaultTally {
             during: successes.within(fault.start, fault.end.unwrap_or(OPEN)),
             after: fault.end.map_or(0, |end| successes.within(end, OPEN)),
+            is_followed_by_calls: fault.end.is_some_and(|end| end < last_call),
         };
         self.faults.iter().map(tally).collect()
     }
@@ -87,19 +98,11 @@ impl History {
     /// Why the first marked fault that was not tested lets the history prove too little.
     #[doc(hidden)]
     pub fn untested_fault(&self) -> Option<String> {
-        let last_call = self.all.iter().map(|op| op.call).max()?;
-        for (MarkedFault { name, end, .. }, tally) in self.faults.iter().zip(self.fault_tallies()) {
-            // What succeeded during it may have come before it took effect.
-            if tally.after == 0 && end.is_some_and(|end| end < last_call) {
-                return Some(format!("no operation succeeded after the fault {name:?}, so it was not tested"));
-            }
-            if !tally.is_tested() {
-                let min = FaultTally::MIN;
-                return Some(format!(
-                    "too few operations succeeded during or after the fault {name:?}: a pass needs {min}"
-                ));
-            }
+        if self.all.is_empty() {
+            return None;
         }
-        None
+
+        let mut tallies = self.faults.iter().zip(self.fault_tallies());
+        tallies.find_map(|(fault, tally)| tally.shortfall(&format!("{:?}", fault.name)))
     }
 }

@@ -29,6 +29,7 @@ pub use check::request::CheckOptions;
 #[doc(hidden)]
 pub use check::unread::attribute_doubt;
 pub use check::witness::WitnessFile;
+pub use check::workload::availability_shortfall;
 
 pub use cluster::convert_pieces::convert_in_pieces;
 pub use cluster::query_inputs::query_inputs;

@@ -223,6 +223,28 @@ fn a_python_client_fails_certainly_or_leaves_the_outcome_unknown() {
 }
 
 #[test]
+fn a_python_client_states_the_promise_of_each_call() {
+    let Some(project) = Project::new("start = 'sleep 600'\nready = 'true'", PYTHON_CLIENT) else { return };
+    let operations = "operation = [{ client = 'c1', at-ns = 0, f = 'write', key = '0', input = '1' }, \
+        { client = 'c1', at-ns = 1, f = 'write', key = '0', input = '2' }, \
+        { client = 'c1', at-ns = 2, f = 'read', key = '0' }]";
+    // Each read returns the first value.
+    let replay = |promise: &str, code| {
+        let read = format!("    if op.function == 'read':\n        op.promise = {promise}\n        return 1\n");
+        project.write("client.py", &format!("def connect(node):\n    pass\n\ndef apply(_, op):\n{read}"));
+        finish(&mut project.replay(operations), code)
+    };
+
+    assert_says(&replay("None", 1), "stale-read");
+
+    assert_says(&replay("'monotonic-reads'", 0), "monotonic-reads");
+    assert!(project.read("out/history.jsonl").contains(r#""promise":"monotonic-reads""#));
+
+    assert_says(&replay("'read-your-writes'", 1), "read-your-writes");
+    assert_says(&replay("'quick'", 2), "the client's promise");
+}
+
+#[test]
 fn a_node_that_does_not_start_is_named_with_its_last_words() {
     for (cluster, expected) in [
         (

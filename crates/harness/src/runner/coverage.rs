@@ -420,13 +420,13 @@ impl<'a> Evidence<'a> {
     }
 
     fn unrecovered(&self, kind: &str) -> Option<String> {
-        let tally = FaultTally { during: self.during(kind), after: self.within(self.outage_end_ns(kind)?, u64::MAX) };
-        (!tally.is_tested()).then(|| {
-            format!(
-                "too few operations succeeded during or after the fault {kind}: a pass needs {MIN_CASES}; raise {}",
-                self.flags()[0]
-            )
-        })
+        let end_ns = self.outage_end_ns(kind)?;
+        let tally = FaultTally {
+            during: self.during(kind),
+            after: self.within(end_ns, u64::MAX),
+            is_followed_by_calls: self.operations.iter().any(|of| of.performed.call_ns > end_ns),
+        };
+        Some(format!("{}; raise {}", tally.shortfall(kind)?, self.flags()[0]))
     }
 
     fn too_few(&self) -> Option<String> {

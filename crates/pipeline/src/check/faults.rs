@@ -71,7 +71,7 @@ pub(super) fn weigh_marked(history: &History, input: &str, report: &mut Report) 
         return;
     }
 
-    for (number, (window, FaultTally { during, after })) in (1..).zip(windows.iter().zip(history.fault_tallies())) {
+    for (number, (window, FaultTally { during, after, .. })) in (1..).zip(windows.iter().zip(history.fault_tallies())) {
         let (during, after) = (counted(during, "operation"), show_count(after));
         let text = format!("fault {number}, {}: {during} succeeded during it, and {after} after it", window.kind);
         report.remark(input, RemarkKind::Note, [text]);

@@ -159,12 +159,21 @@ impl Workload {
     }
 }
 
-/// A sentence, if fewer calls of a Maelstrom run succeeded than the share that it asked for.
+/// A sentence, if a Maelstrom run missed the availability that it asked for.
 fn missed_availability(history: &History, run: &JepsenRun) -> Option<String> {
+    if !is_maelstrom(run) {
+        return None;
+    }
+
     let share: f64 = run.value("availability")?.parse().ok()?;
-    let all = history.len() + history.failed();
     let ok = history.operations().iter().filter(|operation| operation.status == Status::Ok).count();
-    let is_missed = is_maelstrom(run) && share < 1.0 && (ok as f64 / all as f64) < share;
+    availability_shortfall(share, ok, history.len() + history.failed())
+}
+
+/// A sentence, if fewer than this share of all calls succeeded. Total availability is a property, and needs none.
+#[doc(hidden)]
+pub fn availability_shortfall(share: f64, ok: usize, all: usize) -> Option<String> {
+    let is_missed = share < 1.0 && (ok as f64 / all as f64) < share;
     is_missed.then(|| format!("{ok} of {all} operations succeeded, which is less than --availability {share}"))
 }
 

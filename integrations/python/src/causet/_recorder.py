@@ -104,8 +104,7 @@ class Recorder:
                 model_options=model_options,
                 timeout=timeout,
                 config=config,
-                # An older command would warn of a field that it does not know.
-                args=[*(f"--ignore-field={name}" for name in _FILE_FIELDS), *args],
+                args=args,
             )
 
     def assert_holds(

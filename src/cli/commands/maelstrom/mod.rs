@@ -358,10 +358,10 @@ impl Arguments {
             options.model_options.push(("initial".to_owned(), Value::Int(0)));
             remarks.push((RemarkKind::Assumption, "registers start at 0, which the first reads return".to_owned()));
         }
-        let (ok, all) = (run.summary.ok, run.performed.len());
-        if let Some(share) = self.availability.filter(|share| *share < 1.0 && (ok as f64 / all as f64) < *share) {
+        let (ok, all) = (run.summary.ok as usize, run.performed.len());
+        if let Some(text) = self.availability.and_then(|share| causet_pipeline::availability_shortfall(share, ok, all))
+        {
             options.properties.push(TOTALLY_AVAILABLE.to_owned());
-            let text = format!("{ok} of {all} operations succeeded, which is less than --availability {share}");
             remarks.push((RemarkKind::Warning, text));
         }
         // So that `causet check` and `causet why` come to the same verdict.
