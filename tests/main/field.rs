@@ -239,6 +239,11 @@ fn whole_requests_and_spans_that_stand_for_several() {
 }
 
 #[test]
+fn decisions_that_a_crash_has_erased() {
+    run("commits");
+}
+
+#[test]
 fn what_backends_and_cut_files_leave_out() {
     run("pipelines");
 }

@@ -208,7 +208,7 @@ impl Process for Server {
     const ACKNOWLEDGMENTS: &'static [&'static str] = &["vote-yes"];
 
     fn step(&mut self, input: NodeInput<Message, BankRecord>, out: &mut Out<'_>) {
-        self.step = BankStep::default();
+        self.step = BankStep { has_started: matches!(input, NodeInput::Start(_)), ..BankStep::default() };
         match input {
             NodeInput::Start(found) => self.start(found.records, out),
             NodeInput::Message { from, message } => self.message(from, message, out),

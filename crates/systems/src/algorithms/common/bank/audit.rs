@@ -7,6 +7,8 @@ use std::collections::{BTreeMap, BTreeSet};
 /// What happened in the last step of a server.
 #[derive(Debug, Default)]
 pub struct BankStep {
+    /// Whether it has started, with only what its log had.
+    pub has_started: bool,
     /// Prepared here.
     pub prepared: Option<TransactionId>,
     /// Committed (`true`) or aborted here, and what had been prepared.
@@ -15,12 +17,19 @@ pub struct BankStep {
     pub unknown: Option<TransactionId>,
 }
 
+/// How a participant has finished a transfer.
+#[derive(Clone, Copy)]
+struct Decision {
+    node: NodeId,
+    committed: bool,
+}
+
 /// Checks all servers.
 pub struct BankAudit<S> {
     /// The accounts of a server, and what happened in its last step.
     of: fn(&S) -> (&Books, &BankStep),
-    /// By transfer: the first participant that finished it, and whether it has committed.
-    outcomes: BTreeMap<TransactionId, (NodeId, bool)>,
+    /// By transfer: the decisions of its participants, the earliest first.
+    outcomes: BTreeMap<TransactionId, Vec<Decision>>,
     /// The participants that ever prepared a transaction.
     prepared: BTreeMap<TransactionId, BTreeSet<NodeId>>,
     /// By client and number of the request: its committed transaction.
@@ -61,6 +70,16 @@ impl<S> BankAudit<S> {
         }
     }
 
+    /// An abort that a crash has erased binds nobody. If it was sent, its receivers have aborted too, and that counts.
+    fn forget_lost_aborts(&mut self, node: NodeId, books: &Books) {
+        let ledger = books.ledger();
+        for (tx, decisions) in &mut self.outcomes {
+            if ledger.outcome(*tx).is_none() && !ledger.has_ended(*tx) {
+                decisions.retain(|decision| decision.node != node || decision.committed);
+            }
+        }
+    }
+
     fn check_outcome(
         &mut self,
         node: NodeId,
@@ -68,15 +87,18 @@ impl<S> BankAudit<S> {
         committed: bool,
         prepared: Option<&Prepared>,
     ) -> Result<(), Broken> {
-        let (first, outcome) = *self.outcomes.entry(tx).or_insert((node, committed));
+        let decisions = self.outcomes.entry(tx).or_default();
+        decisions.push(Decision { node, committed });
+        let first = decisions[0];
         self.precedents
-            .first(("finished", tx), format_args!("{} {tx}", if committed { "committed" } else { "aborted" }));
-        if outcome != committed {
-            let (commits, aborts) = if committed { (node, first) } else { (first, node) };
+            .latest(("finished", tx, node), format_args!("{} {tx}", if committed { "committed" } else { "aborted" }));
+        if first.committed != committed {
+            let (commits, aborts) = if committed { (node, first.node) } else { (first.node, node) };
             let detail = format!("server {commits} committed {tx}, server {aborts} aborted it");
-            self.precedents.cite(("finished", tx));
+            self.precedents.cite(("finished", tx, first.node));
             return broken("atomicity", detail);
         }
+
         let Some(Prepared { participants, request, .. }) = prepared.filter(|_| committed) else { return Ok(()) };
         let voted = self.prepared.get(&tx);
         if let Some(missing) = participants.iter().find(|of| !voted.is_some_and(|voted| voted.contains(of))) {
@@ -98,6 +120,9 @@ impl<S> BankAudit<S> {
 impl<S: 'static> Watch<S> for BankAudit<S> {
     fn after(&mut self, node: NodeId, server: &S) -> Result<(), Broken> {
         let (books, step) = (self.of)(server);
+        if step.has_started {
+            self.forget_lost_aborts(node, books);
+        }
         if let Some(tx) = step.prepared {
             self.prepared.entry(tx).or_default().insert(node);
             self.precedents.first(("prepared", node, tx), format_args!("prepared {tx}"));
