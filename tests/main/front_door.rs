@@ -237,7 +237,6 @@ const RENAMED: [(&str, &str, &str); 4] = [
     ("secret-file", "token-file", "serve"),
 ];
 
-/// `released.rs` tests that the earlier names are still accepted.
 #[cfg(all(feature = "collect", feature = "serve"))]
 #[test]
 fn a_concept_has_one_flag() {
@@ -254,11 +253,11 @@ fn a_concept_has_one_flag() {
 
 #[cfg(feature = "collect")]
 #[test]
-fn settings_have_the_earlier_names_too_and_a_flag_replaces_either() {
+fn settings_have_the_earlier_names_too_and_the_flag_replaces_either() {
     let folder = Desk::new();
-    for (key, flag) in [("check", "property"), ("property", "check")] {
+    for key in ["check", "property"] {
         folder.write("causet.toml", format!("[collect]\n{key} = 'in-file'\n"));
-        for (flags, used) in [(String::new(), "`in-file`"), (format!(" --{flag}=in-flag"), "`in-flag`")] {
+        for (flags, used) in [("", "`in-file`"), (" --property=in-flag", "`in-flag`")] {
             let listen = "--listen grpc=127.0.0.1:0 --listen http=127.0.0.1:0 --listen page=127.0.0.1:0";
             folder.run(&format!("collect {listen} --timeout 5s{flags}")).exits(2).says(used);
         }

@@ -7,7 +7,7 @@ use crate::kit::{Desk, until};
 #[test]
 fn a_minority_answers_only_reads_that_may_be_stale() {
     let mut team = Team::with_value("cache", "old");
-    let [mut stale, mut strict, mut writer] = [(); 3].map(|()| team.connect(3).upgraded());
+    let [mut stale, mut strict, mut writer] = [(); 3].map(|()| team.connect(3).ready());
     assert_eq!([stale.say("LEVEL eventual"), writer.say("LEVEL eventual")], ["+OK", "+OK"]);
     assert_eq!([strict.say("SET brief 1 EX 2"), strict.say("GET key")], ["+OK", "old"]);
     (1..=2).for_each(|server| team.kill(server));
@@ -36,7 +36,7 @@ fn a_cache_replaces_a_member_and_rebuilds_another_without_it() {
 
     let mut spare = team.client(4);
     assert_eq!([spare.say("LEVEL eventual"), spare.say("GET key")], ["+OK", "a"]);
-    assert_eq!(team.client(2).upgraded().say("MEMBERS n2 n3 n4"), "+OK");
+    assert_eq!(team.client(2).ready().say("MEMBERS n2 n3 n4"), "+OK");
     team.kill(1);
     team.rebuild(2, &arguments);
     team.kill(3);

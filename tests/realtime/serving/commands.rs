@@ -10,7 +10,7 @@ fn any_server_of_a_key_value_system_takes_any_command() {
     for system in ["raft", "multi-paxos", "zab", "chain", "cache"] {
         let data = Desk::new();
         let servers = cluster(system, &data, &[]);
-        let mut clients: Vec<Client> = servers.iter().map(|server| server.connect().ready().upgraded()).collect();
+        let mut clients: Vec<Client> = servers.iter().map(|server| server.connect().ready()).collect();
         let invalid = format!("-ERR {system} takes no `put` with this key and input; see `causet explain {system}`");
         let with_expiry = match system {
             "raft" | "cache" => "+OK",

@@ -1,4 +1,4 @@
-//! Deadlines survive snapshots and restarts, transactions have limits, and both wait for a rolling upgrade.
+//! Deadlines survive snapshots and restarts, transactions have limits, and both need only a majority.
 
 use super::team::Team;
 use super::{Server, serve};
@@ -35,7 +35,7 @@ fn no_server_reads_a_key_after_its_deadline() {
     for system in SYSTEMS {
         let team = Team::with_value(system, "v");
         for server in 1..=3 {
-            let mut client = team.client(server).upgraded();
+            let mut client = team.client(server).ready();
             client.converse(&[("SET key v", "+OK"), ("GET key", "v"), ("PEXPIRE key 5", ":1")]);
             sleep(Duration::from_millis(7));
             assert_eq!(client.say("GET key"), "$-1", "{system} n{server}");
@@ -76,44 +76,48 @@ fn a_transaction_is_limited_in_both_directions() {
 }
 
 #[test]
-fn new_commands_wait_until_all_members_were_seen_once() {
+fn a_new_cluster_with_a_member_down_has_deadlines_and_transactions() {
     let mut team = Team::new("cache");
     (1..=2).for_each(|server| team.start(server, &[]));
-    let mut client = team.client(1);
-    for command in ["SET n 1 EX 100", "MULTI", "SET n 5"] {
-        assert!(client.say(command).ends_with("on all members; upgrade or start n3"), "{command}");
-    }
-    client.converse(&[("DISCARD", "+OK"), ("INCR n", ":1"), ("MSET a 1 b 2", "+OK"), ("DEL a", ":1")]);
+    let mut client = team.client(1).ready();
+    client.converse(&[("SET n 1 EX 100", "+OK"), ("MULTI", "+OK"), ("INCR n", "+QUEUED"), ("EXEC", ":2")]);
+    client.converse(&[("INCR n", ":3"), ("MSET a 1 b 2", "+OK"), ("DEL a", ":1")]);
 
     team.start(3, &[]);
-    assert_eq!(client.upgraded().say("EXPIRE n 1000"), ":1");
+    assert_eq!(client.say("EXPIRE n 1000"), ":1");
 
     (1..=3).for_each(|server| team.kill(server));
     (1..=2).for_each(|server| team.start(server, &[]));
-    assert_eq!(team.client(2).upgraded().say("PERSIST n"), ":1");
+    assert_eq!(team.client(2).ready().say("PERSIST n"), ":1");
 }
 
 #[test]
-fn spare_servers_do_not_hold_back_the_upgrade() {
+fn spare_servers_do_not_hold_back_a_transaction() {
     let mut team = Team::new("raft");
     team.listed = 4;
     (1..=3).for_each(|server| team.start(server, &["--initial-members", "3"]));
-    (1..=3).for_each(|server| assert_eq!(team.client(server).upgraded().say("DBSIZE"), ":0"));
+    (1..=3).for_each(|server| assert_eq!(team.client(server).ready().say("DBSIZE"), ":0"));
 }
 
 #[test]
-fn a_server_greets_as_the_previous_release_until_the_upgrade() {
-    for is_upgraded in [false, true] {
+fn a_server_greets_as_0_1_9_does_once_its_cluster_is_upgraded() {
+    // A data directory of 0.1.9 has this marker if its server has seen all members.
+    for has_marker in [false, true] {
         let data = Desk::new();
-        if is_upgraded {
+        if has_marker {
             std::fs::write(data.join("upgraded"), "").unwrap();
         }
         let peer = TcpListener::bind("127.0.0.1:0").unwrap();
         let cluster = format!("n1=127.0.0.1:0,n2={}", peer.local_addr().unwrap());
         let _server = Server::start(&mut serve("raft", &data, &["--id", "n1", "--cluster", &cluster]));
 
-        let mut greeting = [0; 40];
-        peer.accept().unwrap().0.read_exact(&mut greeting).unwrap();
-        assert_eq!(String::from_utf8_lossy(&greeting).contains("causet 0.1.5, handshake 2"), !is_upgraded);
+        let (mut stream, _) = peer.accept().unwrap();
+        let mut length = [0; 2];
+        stream.read_exact(&mut length).unwrap();
+        let mut greeting = vec![0; u16::from_le_bytes(length).into()];
+        stream.read_exact(&mut greeting).unwrap();
+
+        let program = b"causet 0.1.6, handshake 2";
+        assert!(greeting[1..].starts_with(program) && greeting.ends_with(program), "{greeting:?}");
     }
 }

@@ -59,7 +59,7 @@ fn the_replies_are_those_of_single_commands() {
         let data = Desk::new();
         let start = |name: &str, arguments: &[&str]| Server::start(&mut serve(system, &data.join(name), arguments));
         let single = start("single", &[]);
-        let mut client = single.connect().upgraded();
+        let mut client = single.connect().ready();
         let expected: Vec<String> = commands.iter().map(|command| client.say(command)).collect();
         let entries_alone = commit_index(&mut client);
 
@@ -72,7 +72,7 @@ fn the_replies_are_those_of_single_commands() {
         ];
         for (number, arguments) in variants.into_iter().enumerate() {
             let server = start(&number.to_string(), arguments);
-            let mut client = server.connect().upgraded();
+            let mut client = server.connect().ready();
             assert_eq!(pipeline(&mut client, &commands), expected, "{system} {arguments:?}");
             if arguments.is_empty() {
                 assert!(2 * commit_index(&mut client) < entries_alone, "{system}");
@@ -85,7 +85,7 @@ fn the_replies_are_those_of_single_commands() {
 fn writes_that_return_values_do_not_share_the_limit_of_a_transaction() {
     let data = Desk::new();
     let server = Server::start(&mut serve("raft", &data, &[]));
-    let mut client = server.connect().upgraded();
+    let mut client = server.connect().ready();
     let large = "v".repeat(1 << 20);
     for key in 0..5 {
         assert_eq!(client.say(&format!("SET k{key} {large}")), "+OK");
@@ -145,7 +145,7 @@ fn the_spans_have_the_operations_of_single_commands() {
     let [(pipelined, pipelined_entries), (single, single_entries)] = [true, false].map(|is_pipelined| {
         let data = Desk::new();
         let server = Server::start(&mut serve("cache", &data.join("n1"), &["--traces", &data.path("spans.jsonl")]));
-        let mut client = server.connect().upgraded();
+        let mut client = server.connect().ready();
         for part in commands.chunks(if is_pipelined { commands.len() } else { 1 }) {
             pipeline(&mut client, part);
         }
@@ -167,7 +167,7 @@ fn a_sample_has_a_span_for_each_joined_write() {
     let data = Desk::new();
     let arguments = ["--traces", &data.path("spans.jsonl"), "--sample", "0.999999999"];
     let server = Server::start(&mut serve("cache", &data.join("n1"), &arguments));
-    let mut client = server.connect().upgraded();
+    let mut client = server.connect().ready();
     let before = commit_index(&mut client);
     assert_eq!(pipeline(&mut client, &["SET a 1", "SET b 2", "SET a 3"].map(str::to_owned)), ["+OK"; 3]);
     assert_eq!(commit_index(&mut client), before + 1);

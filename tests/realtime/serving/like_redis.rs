@@ -207,7 +207,7 @@ fn compare_random_sessions(system: &str) {
     let mut reference = Client(BufReader::new(TcpStream::connect(("127.0.0.1", redis.server.port)).unwrap()));
     let data = Desk::new();
     let servers = cluster(system, &data, &[]);
-    let mut clients: Vec<Client> = servers.iter().map(|server| server.connect().ready().upgraded()).collect();
+    let mut clients: Vec<Client> = servers.iter().map(|server| server.connect().ready()).collect();
     for client in clients.iter().chain([&reference]) {
         client.0.get_ref().set_nodelay(true).unwrap();
     }
@@ -252,7 +252,7 @@ fn django_and_pipelines_get_the_same_results_before_and_after_a_failover() {
     let mut comparison = isolated(&python);
     comparison.arg("tests/clients/cache/compare.py").arg(redis.url());
     for server in &servers {
-        server.connect().ready().upgraded();
+        server.connect().ready();
         comparison.arg(format!("redis://{}={}", server.address, server.child.id()));
     }
     print!("{}", comparison.ran().exits(0).says("after the kill: 0 of").stdout);

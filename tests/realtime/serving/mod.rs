@@ -159,12 +159,6 @@ impl Client {
         }
     }
 
-    /// Waits until the server has met all members, which expiry and transactions need.
-    fn upgraded(mut self) -> Self {
-        until("the upgrade is complete", || !self.say("DBSIZE").contains("on all members"));
-        self
-    }
-
     /// Waits until the cluster answers reads.
     fn ready(mut self) -> Self {
         let is_ready = |attempt: u64| {

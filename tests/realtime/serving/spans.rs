@@ -96,7 +96,7 @@ fn a_collector_checks_what_a_server_sends() {
 fn export_to_a_collector(flags: &[&str], announcement: &str) {
     let data = Desk::new();
     data.write("token", "sesame");
-    let mut command = causet("collect --check linearizable --timeout 5m --token-file");
+    let mut command = causet("collect --property linearizable --timeout 5m --secret-file");
     command.arg(data.join("token"));
     command.args(["grpc", "http", "page"].map(|service| format!("--listen={service}=127.0.0.1:0")));
     let mut child =

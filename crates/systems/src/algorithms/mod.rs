@@ -45,16 +45,3 @@ pub static ALL: &[&dyn System] = &[
 pub fn by_id(id: &str) -> Option<&'static dyn System> {
     ALL.iter().copied().find(|system| system.about().entry.id == id)
 }
-
-/// Whether an operation leads to messages, log entries or snapshots that servers of the previous release can't read.
-///
-/// A stale read of `cache` needs no upgrade: it goes to the connection's own server first, and an older one drops it.
-#[cfg(feature = "serve")]
-pub(crate) fn needs_upgrade(about: &crate::node::SystemInfo, operation: &crate::node::ClientOperation) -> bool {
-    match (about.entry.id, &*operation.function) {
-        ("raft" | "cache", common::multi_key::EXEC | common::multi_key::CAS_AND_PERSIST) | ("cache", "members") => true,
-        ("paxos", "propose") | ("kv", "add") => operation.input.as_int().is_none(),
-        ("spanner", _) => spanner::needs_upgrade(&operation.input),
-        _ => false,
-    }
-}

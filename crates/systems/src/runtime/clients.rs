@@ -8,7 +8,6 @@ use super::pipelined;
 use super::replies::{Outbox, ReplyBudget};
 use super::resp::{self, Frame};
 use super::secret::Secret;
-use super::upgrade::Upgrade;
 use crate::algorithms::cache::{interface::GET_MANY, is_cache};
 use crate::algorithms::common::multi_key::SMALL_MULTI_GET;
 use crate::algorithms::common::transaction::MAX_VALUE_BYTES;
@@ -53,7 +52,6 @@ pub(super) struct Gateway {
     pub(super) is_multi_key: bool,
     /// Whether all operations are recorded, so that the spans can be checked.
     pub(super) records_history: bool,
-    pub(super) upgrade: Arc<Upgrade>,
     /// One permit for each byte of the commands that wait for `EXEC`.
     pub(super) queued_bytes: Arc<Semaphore>,
     /// One permit for each byte of the joined writes that are under way.
@@ -77,7 +75,6 @@ impl Gateway {
         about: &'static SystemInfo,
         options: &ServeOptions,
         layout: Layout,
-        upgrade: Arc<Upgrade>,
         inbox: mpsc::Sender<Input>,
     ) -> Self {
         let key = Secret::new(Some(&super::secret::random_bytes::<32>()));
@@ -90,7 +87,6 @@ impl Gateway {
             joins_reads: is_cache(about) && !records_history,
             is_multi_key: is_cache(about) || std::ptr::eq(about, raft::SYSTEM.about),
             records_history,
-            upgrade,
             queued_bytes: Arc::new(Semaphore::new(MAX_QUEUED_BYTES)),
             joined_bytes: Semaphore::new(options.max_joined_bytes(about, layout)),
             password: options.secret.as_ref().map(|secret| (key.clone(), key.sign(secret))),

@@ -16,7 +16,7 @@ use crate::algorithms::common::multi_key::{
 };
 use crate::algorithms::common::transaction::{StepError, parse_integer};
 use crate::algorithms::common::{bytes_of, text_of};
-use crate::algorithms::{is_paxos_instance, needs_upgrade};
+use crate::algorithms::is_paxos_instance;
 use crate::formats::{json_text, json_value};
 use crate::node::{ClientOperation, Response};
 use crate::trace_context::TraceParent;
@@ -125,7 +125,7 @@ impl Session {
             ("HELLO", arguments) => self.hello(arguments),
             _ if !self.is_admitted => Err("NOAUTH Authentication required.".to_owned()),
             _ if self.multi.is_some() => self.in_multi(&name, &arguments).await,
-            ("MULTI", []) => self.begin().await,
+            ("MULTI", []) => self.begin(),
             ("EXEC" | "DISCARD", _) => Err(format!("ERR {name} without MULTI")),
             _ if self.is_transactional(&name, &arguments) => self.transact(&name, &arguments).await,
             ("TRACEPARENT", [header]) => {
@@ -155,10 +155,6 @@ impl Session {
 
     /// Returns the output of an operation, or the text of an error.
     pub(super) async fn perform(&mut self, operation: ClientOperation) -> Result<Value, String> {
-        if !self.gateway.upgrade.is_complete() && needs_upgrade(self.gateway.about, &operation) {
-            self.gateway.upgrade.require().await?;
-        }
-
         let (system, function) = (self.gateway.about.entry.id, operation.function.clone());
         let invalid =
             || format!("ERR {system} takes no `{function}` with this key and input; see `causet explain {system}`");
@@ -305,9 +301,9 @@ impl Session {
         found
     }
 
-    /// Like every `SET`, it removes the key's deadline. There are none before the upgrade.
+    /// Like every `SET`, it removes the key's deadline.
     async fn set_if_equal(&mut self, key: &[u8], old: Value, new: Value) -> Result<bool, String> {
-        if !self.gateway.is_multi_key || !self.gateway.upgrade.is_complete() {
+        if !self.gateway.is_multi_key {
             return self.cas(key, old, new).await;
         }
         Ok(self.on(CAS_AND_PERSIST, key, Value::list([old, new])).await? == Value::Bool(true))

@@ -9,7 +9,7 @@ use super::peers::Link;
 use super::surroundings::Surroundings;
 use super::tasks::Workshop;
 use super::tracer::{Tracer, wall_clock};
-use super::{ServeOptions, ServerNews, Storage, Tell, secret};
+use super::{ServeOptions, Storage, Tell, secret};
 use crate::algorithms::common::multi_key::MultiKv;
 use crate::algorithms::{cache, raft};
 use crate::node::host::{ClockReading, DiskContents, Environment, Host, HostInput, Parcel, Stepped};
@@ -35,7 +35,6 @@ pub(super) struct Engine<'a> {
     disk: (Arc<std::sync::mpsc::Sender<Vec<Job>>>, JoinHandle<()>),
     done: mpsc::UnboundedReceiver<Done>,
     handshake: &'a Handshake,
-    has_announced_upgrade: bool,
 }
 
 impl<'a> Engine<'a> {
@@ -91,10 +90,7 @@ impl<'a> Engine<'a> {
         host.ignore_invariants();
         let found = DiskContents { durable: log.len(), log, blobs, ..DiskContents::default() };
         let last_number = life.last_number + layout.number_offset();
-        Ok((
-            Self { host, env, last_number, disk: (jobs, writer), done, handshake, has_announced_upgrade: false },
-            found,
-        ))
+        Ok((Self { host, env, last_number, disk: (jobs, writer), done, handshake }, found))
     }
 
     /// Runs until it is to stop or the server halts; then finishes the writes and exports the spans.
@@ -135,7 +131,6 @@ impl<'a> Engine<'a> {
                     return Ok(());
                 }
                 self.handshake.show(self.member_view());
-                self.review_upgrade();
                 asks = now + NAP;
             }
             let next = self.next_alarm().min(asks);
@@ -191,32 +186,6 @@ impl<'a> Engine<'a> {
     /// The server, if the system is Raft.
     fn raft(&self) -> Option<&raft::Server<MultiKv>> {
         self.host.process(self.env.layout.me)?.process().downcast_ref()
-    }
-
-    /// Completes the upgrade if all members are ready for it, and then announces that once.
-    fn review_upgrade(&mut self) {
-        if self.has_announced_upgrade {
-            return;
-        }
-
-        // Only the leader can rely on its list of members. The others wait for it, or for all servers.
-        let (me, cluster) = (self.env.layout.me, self.env.layout.cluster());
-        let leads = self.host.process(me).is_some_and(|server| server.known_leader() == Some(me));
-        let upgrade = &self.handshake.upgrade;
-        let members = self.members().filter(|_| leads).unwrap_or_else(|| cluster.servers().collect());
-        if let Err(error) = upgrade.review(members) {
-            (self.env.tell)(ServerNews::Warning(format!("can't mark the data directory as upgraded: {error}")));
-        }
-        if !upgrade.is_complete() {
-            return;
-        }
-
-        for (peer, link) in cluster.servers().zip(&mut self.env.links) {
-            if let Some(link) = link {
-                link.announce_upgrade(me, peer);
-            }
-        }
-        self.has_announced_upgrade = true;
     }
 
     /// When the first timer expires that is still set.

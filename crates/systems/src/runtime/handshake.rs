@@ -13,22 +13,18 @@ use super::disk::{Folder, Job};
 use super::options::Layout;
 use super::roster::Roster;
 use super::secret::{Secret, random_bytes};
-use super::upgrade::{Release, Upgrade};
 use crate::algorithms::raft::MemberView;
 use crate::node::{NodeId, SystemInfo, codec, majority};
 use serde::{Deserialize, Serialize};
 use std::collections::{BTreeMap, BTreeSet};
 use std::io;
 use std::sync::mpsc::Sender;
-use std::sync::{Arc, Mutex, MutexGuard, PoisonError, Weak};
+use std::sync::{Mutex, MutexGuard, PoisonError, Weak};
 use tokio::io::{AsyncRead, AsyncReadExt, AsyncWrite, AsyncWriteExt};
 use tokio::sync::oneshot;
 
 /// Messages have no version of their own, so a server names the release that last changed them.
 const PROGRAM: &str = "causet 0.1.6, handshake 2";
-/// The release whose encodings a server keeps to until the [upgrade](super::upgrade) is complete. It greets as that program
-/// meanwhile, and appends its own name, which that release ignores.
-const PREVIOUS_PROGRAM: &str = "causet 0.1.5, handshake 2";
 const MAX_PART_BYTES: u16 = 4096;
 
 /// It never changes, so that any two releases can say that they differ.
@@ -76,7 +72,6 @@ pub(super) struct Handshake {
     secret: Secret,
     remedy: String,
     known: Mutex<Knowledge>,
-    pub(super) upgrade: Arc<Upgrade>,
 }
 
 /// An error that trying again does not mend.
@@ -109,7 +104,6 @@ impl Handshake {
             secret,
             remedy: options.remedy(about),
             known: Mutex::default(),
-            upgrade: Arc::new(Upgrade::new(&options.data, layout.me)),
         }
     }
 
@@ -144,7 +138,7 @@ impl Handshake {
         stream: &mut (impl AsyncRead + AsyncWrite + Unpin),
         callee: Option<NodeId>,
     ) -> io::Result<NodeId> {
-        let (peer, release) = self.greet(stream, callee.is_some()).await?;
+        let peer = self.greet(stream, callee.is_some()).await?;
         if callee.is_some_and(|callee| callee != peer) {
             return Err(refused(format!("it is n{peer}")));
         }
@@ -162,7 +156,6 @@ impl Handshake {
         match (fitness, other) {
             (Fitness::Fit, Fitness::Fit) => {
                 self.remember(peer, &theirs).await?;
-                self.upgrade.meet(peer, release);
                 Ok(peer)
             }
             (_, Fitness::Outdated) => Err(refused(format!("the folder of n{peer} is an old copy"))),
@@ -170,18 +163,14 @@ impl Handshake {
         }
     }
 
-    async fn greet(
-        &self,
-        stream: &mut (impl AsyncRead + AsyncWrite + Unpin),
-        calls: bool,
-    ) -> io::Result<(NodeId, Release)> {
-        let is_upgraded = self.upgrade.is_complete();
+    async fn greet(&self, stream: &mut (impl AsyncRead + AsyncWrite + Unpin), calls: bool) -> io::Result<NodeId> {
         let greeting = Greeting {
-            program: if is_upgraded { PROGRAM } else { PREVIOUS_PROGRAM }.to_owned(),
+            program: PROGRAM.to_owned(),
             cluster: self.settings.clone(),
             from: self.layout.me,
             challenge: random_bytes(),
         };
+        // A server of 0.1.9 refuses a greeting that the name does not follow.
         let ours = codec::encode(&(greeting, PROGRAM));
         let theirs = exchange(stream, &ours).await?;
         let other: Greeting = decode(&theirs)?;
@@ -191,22 +180,17 @@ impl Handshake {
             return Err(refused("it has another secret"));
         }
 
-        let appended = decode::<(Greeting, &str)>(&theirs).ok().map(|(_, program)| program);
-        let release = match (&*other.program, appended) {
-            (PROGRAM, Some(_)) => Some(Release::Upgraded),
-            (PREVIOUS_PROGRAM, Some(PROGRAM)) => Some(Release::Upgrading),
-            (PREVIOUS_PROGRAM, None) if !is_upgraded => Some(Release::Previous),
-            _ => None,
-        };
-        let Some(release) = release.filter(|_| other.cluster == self.settings) else {
-            let (program, cluster) = (appended.unwrap_or(&other.program).escape_debug(), other.cluster.escape_debug());
+        // Until it has seen all members, a server of 0.1.9 greets as 0.1.5, and only the name after its greeting is its own.
+        let program = decode::<(Greeting, &str)>(&theirs).map_or(&*other.program, |(_, program)| program);
+        if program != PROGRAM || other.cluster != self.settings {
+            let (program, cluster) = (program.escape_debug(), other.cluster.escape_debug());
             let settings = &self.settings;
             return Err(refused(format!("it runs {cluster} ({program}), and this server {settings} ({PROGRAM})")));
-        };
+        }
         if other.from == self.layout.me || other.from.0 >= self.layout.servers {
             return Err(refused("it has the id of this server, or none of the cluster"));
         }
-        Ok((other.from, release))
+        Ok(other.from)
     }
 
     /// Compares the rosters. One server of another cluster can't make this one stop, but a majority can.

@@ -74,7 +74,7 @@ impl Session {
 
         let name = text_of(name).to_ascii_uppercase();
         let arguments: Vec<&[u8]> = arguments.iter().map(Vec::as_slice).collect();
-        if !self.gateway.upgrade.is_complete() || !self.is_transactional(&name, &arguments) {
+        if !self.is_transactional(&name, &arguments) {
             return false;
         }
 

@@ -44,7 +44,6 @@ mod surroundings;
 mod tasks;
 mod tracer;
 mod transactions;
-mod upgrade;
 mod wal;
 
 pub use options::{ServeOptions, SpanTarget};
@@ -125,7 +124,7 @@ pub fn serve(
         // A server with the wrong folder should find that out before it serves a client.
         let _ = tokio::time::timeout(FIRST_HANDSHAKES, tried.acquire_many(u32::from(layout.servers) - 1)).await;
         if handshake.expulsion().is_none() {
-            let gateway = Arc::new(clients::Gateway::new(about, options, layout, handshake.upgrade.clone(), inbox));
+            let gateway = Arc::new(clients::Gateway::new(about, options, layout, inbox));
             tokio::spawn(clients::accept(for_clients, gateway.clone()));
             tell(ServerNews::Ready { clients, servers });
             if let Some(((listener, address), hosts)) = for_http {

@@ -15,8 +15,8 @@ pub(super) enum Multi {
     Open(Queue),
     /// A command was rejected, so `EXEC` performs nothing.
     Aborted,
-    /// `MULTI` failed with this error. Clients send their commands without waiting for it, and these must have no effect.
-    Refused(String),
+    /// The system has no transactions. Clients send their commands without waiting for it, and these must have no effect.
+    Refused,
 }
 
 /// A validated command.

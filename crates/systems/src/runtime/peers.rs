@@ -2,12 +2,11 @@
 //!
 //! After the [handshake](super::handshake), a message is its sender and receiver (u16), the lengths of its context and its
 //! frame (u32), and these two. Messages are lost while there is no connection or too much waits for it: all systems expect
-//! that of a network. A message without a frame announces that the [upgrade](super::upgrade) is complete.
+//! that of a network. Servers up to 0.1.9 begin with a message without a frame, which has no meaning here.
 
 use super::handshake::{Handshake, refused};
 use super::input::Input;
 use super::options::Layout;
-use super::upgrade::Release;
 use super::{ServeOptions, ServerNews, Tell};
 use crate::node::host::Parcel;
 use crate::node::{Bytes, NodeId};
@@ -64,18 +63,6 @@ impl Link {
         self.buffer.extend((frame.len() as u32).to_le_bytes());
         self.buffer.extend_from_slice(context);
         self.buffer.extend_from_slice(frame);
-    }
-
-    pub(super) fn announce_upgrade(&mut self, from: NodeId, to: NodeId) {
-        self.push(&Parcel {
-            from,
-            to,
-            name: "",
-            context: Bytes::default(),
-            frame: Bytes::default(),
-            sent_ns: 0,
-            sent: 0,
-        });
     }
 
     pub(super) fn flush(&mut self) {
@@ -187,18 +174,15 @@ pub(super) fn parcel(bytes: &[u8], peer: NodeId, layout: Layout) -> io::Result<O
 }
 
 async fn read(mut stream: TcpStream, peer: NodeId, shared: &Shared, inbox: &mpsc::Sender<Input>) -> io::Result<()> {
-    let upgrade = &shared.handshake.upgrade;
     let mut buffer = Vec::new();
     loop {
         buffer.reserve(READ);
-        if stream.read_buf(&mut buffer).await? == 0 || upgrade.excludes(peer) {
+        if stream.read_buf(&mut buffer).await? == 0 {
             return Ok(());
         }
         let (mut parcels, mut used) = (Vec::new(), 0);
         while let Some((parcel, length)) = parcel(&buffer[used..], peer, shared.layout)? {
-            if parcel.frame.is_empty() {
-                upgrade.meet(peer, Release::Upgraded);
-            } else {
+            if !parcel.frame.is_empty() {
                 parcels.push(parcel);
             }
             used += length;

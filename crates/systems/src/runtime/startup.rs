@@ -66,8 +66,7 @@ async fn inquire(
                  be on none of them; restore all folders from one backup, or empty them all"
             ));
         }
-        // In 0.1.5, servers of `cache` show no members, and all of them are needed.
-        let needs_all = !about.serves_membership_changes() || about.entry.id == "cache" && views.len() < heard.len();
+        let needs_all = !about.serves_membership_changes();
         if has_quorum || needs_all && silent.is_empty() {
             let mut union = unite(heard.iter().map(|(node, (roster, _))| (*node, roster)))?;
             if let Some(own) = union.0.get_mut(&layout.me).filter(|_| !silent.is_empty()) {

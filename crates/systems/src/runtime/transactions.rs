@@ -39,8 +39,8 @@ impl Session {
             return false;
         }
 
-        // Some commands can also be made of operations that the previous release and the model `kv` know.
-        let is_preferred = gateway.upgrade.is_complete() && !gateway.records_history;
+        // Some commands can also be made of operations that the model `kv` knows.
+        let is_preferred = !gateway.records_history;
         match (name, arguments) {
             ("SET", [_, _]) => false,
             ("SET", [_, _, option]) if option.eq_ignore_ascii_case(b"NX") => is_preferred,
@@ -59,17 +59,14 @@ impl Session {
     }
 
     /// The command `MULTI`.
-    pub(super) async fn begin(&mut self) -> Replied {
-        let allowed = if self.gateway.is_multi_key {
-            self.gateway.upgrade.require().await
-        } else {
-            Err(NO_TRANSACTIONS.to_owned())
-        };
-        self.multi = Some(match &allowed {
-            Ok(()) => Multi::Open(Queue::default()),
-            Err(why) => Multi::Refused(why.clone()),
-        });
-        allowed.map(|()| OK)
+    pub(super) fn begin(&mut self) -> Replied {
+        if !self.gateway.is_multi_key {
+            self.multi = Some(Multi::Refused);
+            return Err(NO_TRANSACTIONS.to_owned());
+        }
+
+        self.multi = Some(Multi::Open(Queue::default()));
+        Ok(OK)
     }
 
     /// A command after `MULTI`.
@@ -83,7 +80,7 @@ impl Session {
                 Some(Multi::Open(queue)) if arguments.is_empty() => self.execute(queue.commands).await.map(Frame::List),
                 _ => Err(ABORTED.to_owned()),
             },
-            (_, _, Some(Multi::Refused(why))) => Err(why.clone()),
+            (_, _, Some(Multi::Refused)) => Err(NO_TRANSACTIONS.to_owned()),
             ("MULTI", [], _) => Err("ERR MULTI calls can not be nested".to_owned()),
             _ => {
                 let queued = self.enqueue(name, arguments);

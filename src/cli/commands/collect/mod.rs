@@ -60,7 +60,7 @@ pub(in crate::cli) struct Arguments {
     #[arg(long, value_name = "DURATION", value_parser = duration, default_value = "30s")]
     upload_timeout: Duration,
     /// File with the bearer token that exporters must send; it is also the password of the web UI
-    #[arg(long = "secret-file", alias = "token-file", value_name = "PATH")]
+    #[arg(long = "secret-file", value_name = "PATH")]
     token_file: Option<PathBuf>,
     /// Listen beyond loopback without a token or client certificates; everyone who can connect can read and send traces
     #[arg(long)]
@@ -94,7 +94,7 @@ pub(in crate::cli) struct Arguments {
 struct Judging {
     /// Check the operations in spans for this property, such as linearizable; repeatable
     /// [default: the checks without inputs in causet.toml]
-    #[arg(long = "property", alias = "check", value_name = "ID")]
+    #[arg(long = "property", value_name = "ID")]
     #[arg(value_parser = Ids::Of(&["properties"]), hide_possible_values = true)]
     check: Vec<String>,
     /// Model of the objects, such as kv [default: inferred from the operations]
@@ -134,16 +134,10 @@ struct Judging {
 #[command(next_help_heading = "Several instances")]
 struct Sharing {
     /// OTLP/HTTP addresses of all instances, in the same order on each instance
-    #[arg(
-        long = "cluster",
-        alias = "peers",
-        value_name = "HOST:PORT",
-        value_delimiter = ',',
-        requires = "own_address"
-    )]
+    #[arg(long = "cluster", value_name = "HOST:PORT", value_delimiter = ',', requires = "own_address")]
     peers: Vec<String>,
     /// This instance's address in --cluster
-    #[arg(long = "id", alias = "own-address", value_name = "HOST:PORT", requires = "peers")]
+    #[arg(long = "id", value_name = "HOST:PORT", requires = "peers")]
     own_address: Option<String>,
     /// Sharding key, which decides the instance that stores and checks a span
     #[arg(long, value_enum, default_value_t = By::TraceId, value_name = "BY", requires = "peers")]

@@ -19,9 +19,15 @@ fn options() -> Vec<Arg> {
     command.get_arguments().filter(is_setting).cloned().collect()
 }
 
-/// The name of an option, and its earlier names.
+/// Stored files may have these keys. Each comes with the option that it sets.
+const EARLIER_KEYS: [(&str, &str); 4] =
+    [("check", "property"), ("own-address", "id"), ("peers", "cluster"), ("token-file", "secret-file")];
+
+/// The keys that set an option; the first is its name.
 fn names(option: &Arg) -> Vec<&str> {
-    option.get_long().into_iter().chain(option.get_all_aliases().unwrap_or_default()).collect()
+    let name = option.get_long();
+    let earlier = EARLIER_KEYS.iter().filter(|(_, current)| Some(*current) == name).map(|(earlier, _)| *earlier);
+    name.into_iter().chain(earlier).collect()
 }
 
 /// The values of a setting, as text.
@@ -46,12 +52,8 @@ pub(super) fn complete(loaded: &Loaded, given: &[OsString]) -> Result<Arguments,
             let known = options.iter().filter_map(Arg::get_long);
             return Err(fail(key, &format!("unknown key `{name}`{}", suggest(name, known))));
         };
-        let flag = format!("--{name}");
-        let is_flag = |word: &OsString| {
-            let word = word.to_string_lossy();
-            let given = word.strip_prefix("--").and_then(|word| word.split('=').next());
-            given.is_some_and(|given| names(option).contains(&given))
-        };
+        let flag = format!("--{}", names(option)[0]);
+        let is_flag = |word: &OsString| word.to_string_lossy().split('=').next() == Some(&flag);
         if given.iter().any(is_flag) {
             continue;
         }

@@ -215,13 +215,6 @@ fn allowance_for(steps: &[Step], setup: &Setup) -> u64 {
     allowance::for_bytes(steps.iter().filter_map(Step::edit).map(|edit| edit.size() as u64).sum())
 }
 
-/// Whether a transaction has a step that 0.1.5 lacks, which only reads and appends integers.
-#[cfg(feature = "serve")]
-pub(super) fn needs_upgrade(input: &causet_checkers::history::Value) -> bool {
-    let steps = transaction::parse(input).unwrap_or_default();
-    !steps.iter().all(|step| matches!(step, Step::Read(_) | Step::Append(_, super::common::Item::Int(_))))
-}
-
 impl Process for Server {
     type Message = Message;
     type Record = Record;
