@@ -60,6 +60,7 @@ impl Periods<'_, '_> {
     fn judge_excerpt(&self, excerpt: &History, query: &Query<'_>) -> Option<Verdict> {
         let query = Query { model: Some(self.check.entry.id), options: &self.check.options, ..query.clone() };
         let part = self.check.again(excerpt, &query).ok()?;
+        part.inherit_shapes(self.check);
         Some(part.brief_verdict(self.property, Allowed::OldStates))
     }
 

@@ -45,7 +45,16 @@ impl<'s> KilledWriter<'s> {
         // The results of a counter or a lock do not show which change they saw.
         if example.failed_at.is_some_and(|failed| check.model.footprint(check.history, failed) == Ok(None)) {
             let writer = writers.iter().find(|writer| overlaps(writer, case))?;
-            return Some((writer, Gap { from: writer.since, until: writer.until }));
+
+            // Silences that overlap are one gap, or each would cost another check of the key.
+            let mut until = writer.until;
+            for other in writers.iter().filter(|other| other.until > writer.until && may_use_key(other, case)) {
+                if other.since > until {
+                    break;
+                }
+                until = until.max(other.until);
+            }
+            return Some((writer, Gap { from: writer.since, until }));
         }
 
         if let Some(inserted) = self.vanished_insertion(case)
@@ -114,12 +123,20 @@ impl GapKind for KilledWriter<'_> {
     }
 }
 
-/// Whether a writer has used the key of a counterexample, and may have lost spans before its end.
+/// Whether a writer may have lost a span on the key of a counterexample before its end.
 fn overlaps(writer: &SilentInstance, case: &Case<'_, '_>) -> bool {
-    let on_key = case.check.operations_on(&case.example.partition);
     case.part.since.is_none_or(|since| since <= writer.until)
         && writer.since <= case.end(recorded_times)
-        && writer.operations.iter().any(|index| on_key.binary_search(index).is_ok())
+        && may_use_key(writer, case)
+}
+
+/// A writer that went from key to key may have lost its first operation on any other.
+fn may_use_key(writer: &SilentInstance, case: &Case<'_, '_>) -> bool {
+    let key = |index: &u32| &case.check.history.operation(*index).key;
+    let has_several_keys = writer.operations.array_windows().any(|[one, next]| key(one) != key(next));
+
+    let on_key = case.check.operations_on(&case.example.partition);
+    has_several_keys || writer.operations.iter().any(|index| on_key.binary_search(index).is_ok())
 }
 
 /// A place and its value.
