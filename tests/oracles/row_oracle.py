@@ -2,11 +2,13 @@
 
 usage: row_oracle.py CAUSET SEED HISTORIES [--keep DIR]
 
-The rows were in use before the recording began, writes may delete them, and the spans come in any order. Some reads return an
-earlier value, null, or a value that nobody wrote. Only a wrong verdict fails the run; an unknown one is counted.
+The rows were in use before the recording began, writes may delete them, and the spans come in any order. Some reads
+return an earlier value, null, or a value that nobody wrote. Only a wrong verdict fails the run; an unknown one is
+counted.
 
-Writes may also repeat the value that a row began with. But if a read returns a value whose write had already been called, Causet
-takes it to be from that write, or else no dirty read could ever be proven. Where only the other reading is valid, either verdict is right.
+Writes may also repeat the value that a row began with. But if a read returns a value whose write had already been
+called, Causet takes it to be from that write, or else no dirty read could ever be proven. Where only the other
+reading is valid, either verdict is right.
 """
 
 import argparse
