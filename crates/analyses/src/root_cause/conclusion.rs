@@ -30,6 +30,26 @@ struct Told<'a> {
     seen_in: String,
 }
 
+/// A slowdown that is no incident.
+struct PassingFinding {
+    finding: Finding,
+    /// Of a slow start: when the faster traces begin that it was compared with.
+    faster_since_ns: Option<u64>,
+}
+
+impl PassingFinding {
+    /// Requests that fail early are fast, so the healthy time before an outage looks like a warm-up beside it.
+    fn is_only_before(&self, cause: &Cause<'_>) -> bool {
+        let contrast = cause.story.contrast;
+        let is_outage = cause.is_likely()
+            && contrast.baseline == Baseline::Period
+            && matches!(cause.change(), Change::Failures(..))
+            && cause.lasted_ns.is_none();
+        let outage_since_ns = contrast.now.traces.start_ns.saturating_sub(MIN_INCIDENT_NS);
+        is_outage && self.faster_since_ns.is_some_and(|ns| ns >= outage_since_ns)
+    }
+}
+
 /// What comes before the score in the order of causes; the first is the highest.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
 enum Standing {
@@ -44,7 +64,7 @@ enum Standing {
 pub(super) struct Conclusion<'a> {
     explained: Explained,
     told: Vec<Told<'a>>,
-    passing: Vec<Finding>,
+    passing: Vec<PassingFinding>,
     /// The change that decides the verdict, whatever its rank.
     most_severe: Option<Cause<'a>>,
 }
@@ -161,10 +181,13 @@ impl<'a> Conclusion<'a> {
     }
 
     fn add_passing(&mut self, mut cause: Cause<'_>, passing: Passing) {
-        if self.passing.iter().all(|known| known.span.service != cause.service) {
+        if self.passing.iter().all(|known| known.finding.span.service != cause.service) {
             cause.story.trend =
                 if matches!(passing, Passing::WarmUp { .. } | Passing::SpeedUp) { Trend::Fell } else { Trend::Rose };
-            self.passing.push(finding::passing(&Cause { second: None, ..cause }, passing));
+            let has_fallen = cause.story.trend == Trend::Fell;
+            let faster_since_ns = has_fallen.then_some(cause.story.contrast.normal.traces.start_ns);
+            let finding = finding::passing(&Cause { second: None, ..cause }, passing);
+            self.passing.push(PassingFinding { finding, faster_since_ns });
         }
     }
 
@@ -236,7 +259,9 @@ impl<'a> Conclusion<'a> {
         if let Some(change) = self.most_severe {
             monotonic::keep_most_severe(&mut causes, change);
         }
-        analysis.findings.extend(finding::findings(&causes).into_iter().chain(self.passing));
+        self.passing.retain(|passing| !causes.iter().any(|cause| passing.is_only_before(cause)));
+        analysis.findings.extend(finding::findings(&causes));
+        analysis.findings.extend(self.passing.into_iter().map(|passing| passing.finding));
         analysis.root_causes = finding::reported(&causes);
         analysis.affected = causes.first().and_then(|first| {
             Some(crate::outcome::AffectedTraces { impact: first.impact.clone()?, ids: first.affected.clone() })
