@@ -117,7 +117,8 @@ fn a_server_greets_as_0_1_9_does_once_its_cluster_is_upgraded() {
         let mut greeting = vec![0; u16::from_le_bytes(length).into()];
         stream.read_exact(&mut greeting).unwrap();
 
-        let program = b"causet 0.1.6, handshake 2";
-        assert!(greeting[1..].starts_with(program) && greeting.ends_with(program), "{greeting:?}");
+        // The name is in the greeting, and again after it.
+        let (greeting, program) = (String::from_utf8_lossy(&greeting), "causet 0.1.6, handshake 2");
+        assert!(greeting.matches(program).count() == 2 && greeting.ends_with(program), "{greeting}");
     }
 }
