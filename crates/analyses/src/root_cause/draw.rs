@@ -67,7 +67,7 @@ impl<T: Copy + Ord, const MOST: usize> Drawn<T, MOST> {
 }
 
 /// By service and name of the frequent requests: one in so many is looked at.
-#[derive(Clone, Default, PartialEq, Serialize, Deserialize)]
+#[derive(Clone, Default, Serialize, Deserialize)]
 pub(super) struct Thinning(BTreeMap<String, BTreeMap<String, u64>>);
 
 impl Thinning {
@@ -77,10 +77,6 @@ impl Thinning {
             thinning.0.entry(service.clone()).or_default().insert(name.clone(), count.div_ceil(ENOUGH));
         }
         thinning
-    }
-
-    pub(super) fn keeps_all(&self) -> bool {
-        self.0.is_empty()
     }
 
     /// By trace: whether it is looked at.

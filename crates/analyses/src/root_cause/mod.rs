@@ -92,7 +92,7 @@ use crate::outcome::{Analysis, RootCause, SpanRef};
 use crate::registry::Entry;
 use crate::store::SpanStore;
 use calls::Calls;
-use census::{Census, Compared, StepsOnDemand};
+use census::{Census, Compared};
 use conclusion::Conclusion;
 use contrast::{Baseline, Contrast};
 use std::collections::{BTreeMap, BTreeSet};
@@ -142,9 +142,9 @@ pub fn compare_with_findings(
     analysis: &mut Analysis,
 ) {
     let calls = Calls::within(store, family, None, &normal.into_iter().flat_map(Traffic::footings).collect());
+    let steps = Steps::new(&calls, |_| true);
+    let census = Census::of(&steps);
     if let Some(normal) = normal {
-        let steps = Steps::new(&calls, |_| true);
-        let census = Census::of(&steps);
         let [now] = Traffic::of_steps(&steps, |_| Some(0));
         let incidents = match explained {
             Explained::SelectionAmongOthers => Vec::new(),
@@ -152,9 +152,7 @@ pub fn compare_with_findings(
         };
         add_differences(&calls, &census, [normal, &now], &incidents, explained, analysis);
     } else {
-        let mut on_demand = StepsOnDemand::new(&calls);
-        let search = on_demand.polled(unaided::search);
-        unaided::add_causes(&search, &calls, &Census::of(on_demand.steps()), analysis);
+        unaided::add_causes(&census.polled(unaided::search), &calls, &census, analysis);
     }
     name_examples(store, analysis);
 }

@@ -6,13 +6,11 @@
 mod blocks;
 mod division;
 mod moments;
-mod on_demand;
 mod survey;
 
 pub(super) use blocks::{Blocks, Series, Subject};
 pub(super) use division::{Period, Sides, Timeline};
 pub(super) use moments::Moments;
-pub(super) use on_demand::StepsOnDemand;
 pub(super) use survey::Survey;
 
 use super::draw::Thinning;
