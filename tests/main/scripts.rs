@@ -2,7 +2,7 @@
 //! script with a mutant shows its bug to a client, and no violation without it. A script with a fault that its system does
 //! not tolerate ends in a violation.
 
-use crate::kit::files_of_type;
+use crate::kit::{Desk, files_of_type, run};
 use causet_checkers::Shrink;
 use causet_checkers::budget::Stop;
 use causet_lab::{self as lab, Experiment, JudgedBy, Played, Script, files, play};
@@ -75,6 +75,9 @@ fn scripts_go_as_written() {
 /// The scripts and runs that an earlier release came with, as it wrote them.
 const RELEASED: &str = "testdata/released/f940198/algorithms";
 
+/// In these, a leader changes the members without having heard from them, which it no longer does.
+const CHANGE_MEMBERS_UNASKED: [&str; 2] = ["raft/config-at-commit.txt", "raft/single-change-without-commit.txt"];
+
 /// The responses to clients in the text of a script.
 fn responses(text: &str) -> Vec<&str> {
     let is_client = |name: &str| name == "admin" || name.strip_prefix('c').is_some_and(|n| n.parse::<u16>().is_ok());
@@ -89,6 +92,11 @@ fn released_scripts_play_with_the_same_result() {
     assert_eq!(paths.len(), 83);
     for path in paths {
         let (name, text) = (path.display(), std::fs::read_to_string(&path).unwrap());
+        if CHANGE_MEMBERS_UNASKED.iter().any(|script| path.ends_with(script)) {
+            run(&format!("play {name}")).says("another version of Causet recorded it");
+            continue;
+        }
+
         let played = play(&Script::read(&text, algorithms::by_id).unwrap(), true, Shrink::Off);
         assert_eq!(played.idle, Vec::<String>::new(), "{name}");
         let mut expected = responses(&text);
@@ -117,6 +125,18 @@ fn released_runs_show_their_bugs() {
         let report = pipeline::simulate(&experiment, &SimulateOptions::default(), &Context::default());
         assert_eq!(report.answer(), Some(Answer::Violated), "{}", path.display());
     }
+}
+
+#[test]
+fn a_run_of_another_version_says_so_if_it_misses_its_bug() {
+    let desk = Desk::new();
+    desk.run("simulate raft --mutant local-read --faults none --ops 20 --out out");
+    let note = "another version of Causet recorded it";
+    desk.run("simulate --replay out/run.toml --out again").omits(note);
+
+    let version = concat!("version = \"", env!("CARGO_PKG_VERSION"), "\"\n");
+    desk.write("old.toml", desk.read("out/run.toml").replace(version, ""));
+    desk.run("simulate --replay old.toml --out old").says_all(&[note, "--mutant local-read --hard"]);
 }
 
 #[test]

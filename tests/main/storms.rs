@@ -122,7 +122,7 @@ fn a_search_saves_the_same_storm_on_any_number_of_threads() {
 #[test]
 fn a_report_shows_the_last_faults_before_the_violation() {
     let desk = Desk::new();
-    let command = "simulate raft --hard --mutant no-step-down --seed 2 --out out";
+    let command = "simulate raft --hard --mutant no-step-down --seed 4 --out out";
     desk.run(command).exits(1).says("earlier (-v shows all)");
     desk.run(&format!("{command} -v")).exits(1).omits("earlier (-v shows all)");
 }
@@ -147,6 +147,10 @@ fn the_bugs_that_storms_found_in_the_algorithms_stay_fixed() {
         include_str!("../../testdata/storms/chain-copy-not-durable.toml"),
         // An invariant took the answer to an early copy of a read for the answer to a later copy.
         include_str!("../../testdata/storms/filestore-repeated-read.toml"),
+        // A new leader waited for the snapshot of a server that had lost it in a crash.
+        include_str!("../../testdata/storms/multi-paxos-lost-snapshot.toml"),
+        // A leader crashed after it had proposed an epoch, chose it again, and counted a follower's old answer.
+        include_str!("../../testdata/storms/zab-epoch-chosen-twice.toml"),
         // The answer to a retry had no position, so the client's next read went to a server without the write.
         include_str!("../../testdata/storms/zab-retried-write.toml"),
     ] {

@@ -15,6 +15,8 @@ use serde::{Deserialize, Serialize};
 use std::fmt::Write as _;
 use std::io::{self, Write};
 
+const VERSION: &str = env!("CARGO_PKG_VERSION");
+
 /// Writes the history: one operation per line, in the order of the calls, each with its attempts and its promise.
 ///
 /// # Errors
@@ -27,7 +29,7 @@ pub fn write_history(experiment: &Experiment, run: &Run, to: &mut dyn Write) -> 
 #[doc(hidden)]
 pub fn declared(experiment: &Experiment, run: &Run) -> Vec<Declared> {
     let Observed { options, performed, .. } = &run.observed;
-    // The workloads of programs promise what a check assumes, and their released files are repeated byte for byte.
+    // The workloads of programs promise what a check assumes.
     if experiment.system.command().is_some() {
         return vec![Declared::default(); performed.len()];
     }
@@ -169,6 +171,8 @@ fn event_line(record: &Recorder, lanes: &[String], at: usize, event: &EventRow) 
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
 #[serde(deny_unknown_fields, rename_all = "kebab-case")]
 struct RunFile {
+    /// The version of Causet that recorded the run.
+    version: Option<String>,
     system: String,
     /// The executable and its arguments, if the system is a user's program.
     command: Option<Vec<String>>,
@@ -286,6 +290,7 @@ pub fn run_file(experiment: &Experiment) -> String {
         }
     };
     let file = RunFile {
+        version: Some(VERSION.to_owned()),
         system: about.entry.id.to_owned(),
         command: experiment.system.command().map(<[String]>::to_vec),
         seed: experiment.seed,
@@ -347,6 +352,12 @@ pub fn read_run_file(text: &str, system: impl Fn(&str) -> Option<&'static dyn Sy
     }
     let found = system(&file.system).ok_or_else(|| format!("unknown system `{}`", file.system))?;
     experiment_of(file, found)
+}
+
+/// Whether another version of Causet has recorded a `run.toml`. Its algorithm may take other steps under the same faults.
+#[doc(hidden)]
+pub fn is_of_other_version(text: &str) -> bool {
+    parse(text).is_ok_and(|file| file.version.as_deref() != Some(VERSION))
 }
 
 /// The program that a `run.toml` names.

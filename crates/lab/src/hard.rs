@@ -2,8 +2,7 @@
 
 use super::experiment::{Experiment, FaultChoice, FaultStyle, RARE, swarm};
 use super::witness;
-use crate::algorithms::common::{is_drawn, is_optional};
-use crate::node::{Allowed, Mutant, Random, System};
+use crate::node::{Mutant, Random, System, SystemOption};
 use crate::sim::SECOND;
 use crate::sim::faults::{self, Fault};
 
@@ -39,13 +38,7 @@ impl Experiment {
         {
             kinds.push((**fault, fault.knob.default));
         }
-        // Other intervals and timeouts don't reveal bugs.
-        let knobs = about.options.iter().filter(|knob| !matches!(knob.allowed, Allowed::Time(..)));
-        let options = knobs.filter(|knob| is_drawn(about, knob)).filter_map(|knob| {
-            let value = random.pick(knob.tries)?;
-            random.chance(0.6).then(|| (knob.name.to_owned(), (*value).to_owned()))
-        });
-        let mut options: Vec<(String, String)> = options.collect();
+        let mut options: Vec<(String, String)> = about.options.iter().filter_map(|option| draw(option, seed)).collect();
         if let Some(mutant) = mutant
             && seed.is_multiple_of(2)
         {
@@ -55,7 +48,6 @@ impl Experiment {
         }
         let burst = *random.pick(&[1, 1, 10, 40]).unwrap_or(&1);
         let faults = if style == 0 { FaultStyle::Plain } else { FaultStyle::Ambushes };
-        let workloads: Vec<_> = about.workloads.iter().filter(|workload| !is_optional(workload)).collect();
         let mut experiment = Self {
             mutant,
             servers: *random.pick(&[3, 3, 4, about.servers]).unwrap_or(&3),
@@ -64,13 +56,13 @@ impl Experiment {
             operations: random.between(100, 500) / if burst > 1 { 3 } else { 1 },
             burst,
             keys: random.between(1, 3),
-            workload: random.pick(&workloads).copied().unwrap_or(&about.workloads[0]),
+            workload: random.pick(about.workloads).unwrap_or(&about.workloads[0]),
             active_ns: random.between(2, 10) * SECOND / 2,
             faults: FaultChoice::Drawn(kinds, faults),
             options,
             ..Self::new(system, seed)
         };
-        if let Some(needed) = mutant.and_then(witness::workload).filter(|workload| is_optional(workload)) {
+        if let Some(needed) = mutant.and_then(witness::workload) {
             experiment.workload = needed;
         }
         let mut random = Random::stream(seed, "dense style");
@@ -89,4 +81,12 @@ impl Experiment {
             ..self
         }
     }
+}
+
+/// The name and the value of an option, unless a seed keeps its default. Each option has random numbers of its own, so that a
+/// new one changes no other choice of a seed.
+fn draw(option: &SystemOption, seed: u64) -> Option<(String, String)> {
+    let mut random = Random::stream(seed, option.name);
+    let value = random.pick(option.tries)?;
+    random.chance(0.6).then(|| (option.name.to_owned(), (*value).to_owned()))
 }

@@ -40,7 +40,9 @@ pub(in crate::cli) fn run(args: &Arguments, global: &Global) -> Result<u8, Strin
         if files::is_run_file(&text) {
             let experiment = files::read_run_file(&text, algorithms::by_id).map_err(located)?;
             let mutant = experiment.mutant.filter(|_| !args.correct);
-            return Ok(pipeline::simulate(&Experiment { mutant, ..experiment }, &SimulateOptions::default(), context));
+            let is_of_other_version = files::is_of_other_version(&text);
+            let options = SimulateOptions { is_of_other_version, ..SimulateOptions::default() };
+            return Ok(pipeline::simulate(&Experiment { mutant, ..experiment }, &options, context));
         }
         let script = Script::read(&text, algorithms::by_id).map_err(located)?;
         let mut report = pipeline::play_script(&script, !args.correct);

@@ -115,7 +115,7 @@ fn seeds(text: &str) -> Result<RangeInclusive<u64>, String> {
 
 pub(in crate::cli) fn run(args: &Arguments, global: &Global) -> Result<u8, String> {
     limits::report("simulate", &args.reporting, global, |context, _| {
-        let Subject { mut experiment, program } = subject(args, context)?;
+        let Subject { mut experiment, program, is_of_other_version } = subject(args, context)?;
         let id = experiment.system.about().entry.id;
         let out = |name: &str| args.out.clone().unwrap_or_else(|| PathBuf::from("causet-simulate").join(name));
         if let Some(text) = &args.faults
@@ -131,8 +131,12 @@ pub(in crate::cli) fn run(args: &Arguments, global: &Global) -> Result<u8, Strin
         }
 
         let folder = if args.seeds.is_some() { out(id) } else { out(&format!("{id}-{}", experiment.seed)) };
-        let options =
-            SimulateOptions { shrink: args.shrink.is_some(), out: Some(folder.clone()), replayed: args.replay.clone() };
+        let options = SimulateOptions {
+            shrink: args.shrink.is_some(),
+            out: Some(folder.clone()),
+            replayed: args.replay.clone(),
+            is_of_other_version,
+        };
         let faults =
             args.faults.as_ref().map(|text| FaultList::parse(text, experiment.system, args.beyond)).transpose()?;
         let of = |seed: u64| of_seed(&experiment, seed, args, faults.as_ref());
@@ -269,6 +273,8 @@ struct Subject {
     experiment: Experiment,
     /// The system of the experiment, if it is a user's program.
     program: Option<&'static SimulatedProgram>,
+    /// Whether it is the replay of a file that another version of Causet wrote.
+    is_of_other_version: bool,
 }
 
 fn subject(args: &Arguments, context: &Context) -> Result<Subject, String> {
@@ -289,14 +295,14 @@ fn subject(args: &Arguments, context: &Context) -> Result<Subject, String> {
         }
         super::trial::program_path(Path::new(&command[0]))?;
         let program = SimulatedProgram::new(command, args.workload.as_deref().unwrap_or("lin-kv"), context.stop())?;
-        Subject { experiment: experiment(program, args)?, program: Some(program) }
+        Subject { experiment: experiment(program, args)?, program: Some(program), is_of_other_version: false }
     } else if args.hard && args.workload.is_some() {
         return Err(
             "--hard chooses the workload of a built-in algorithm, so it can't be used with --workload".to_owned()
         );
     } else {
         let found = system(ids[0]).map_err(|error| or_program(ids[0], "simulate", error))?;
-        Subject { experiment: experiment(found, args)?, program: None }
+        Subject { experiment: experiment(found, args)?, program: None, is_of_other_version: false }
     };
 
     if subject.program.is_none() && args.shrink.flatten().is_some() {
@@ -308,13 +314,22 @@ fn subject(args: &Arguments, context: &Context) -> Result<Subject, String> {
 /// The only place that starts the program of a `run.toml`. `command` replaces it.
 fn replayed(path: &Path, command: Option<Vec<String>>, context: &Context) -> Result<Subject, String> {
     let text = read_text(path).map_err(|error| error.to_string())?;
+    let is_of_other_version = files::is_of_other_version(&text);
     match files::named_program(&text)? {
         Some(named) => {
             let program = SimulatedProgram::new(command.unwrap_or(named.command), &named.workload, context.stop())?;
-            Ok(Subject { experiment: files::read_run_of_program(&text, program)?, program: Some(program) })
+            Ok(Subject {
+                experiment: files::read_run_of_program(&text, program)?,
+                program: Some(program),
+                is_of_other_version,
+            })
         }
         None if command.is_some() => Err("this run is of a built-in algorithm, which --bin can't replace".to_owned()),
-        None => Ok(Subject { experiment: files::read_run_file(&text, algorithms::by_id)?, program: None }),
+        None => Ok(Subject {
+            experiment: files::read_run_file(&text, algorithms::by_id)?,
+            program: None,
+            is_of_other_version,
+        }),
     }
 }
 

@@ -13,9 +13,9 @@ const RAFT: &str = "simulate raft --faults partition --nodes 3 --clients 3 --ops
 #[test]
 fn a_breach_names_its_handler_and_the_earlier_step() {
     for (system, bug, seed, invariant, earlier) in [
-        ("raft", "no-up-to-date-check", 29, "leader-completeness", "committed entry"),
-        ("paxos", "forget-value", 3, "agreement", "learned that 48 was chosen"),
-        ("zab", "no-dedup", 3, "exactly-once", "performed request"),
+        ("raft", "no-up-to-date-check", 59, "leader-completeness", "committed entry"),
+        ("paxos", "forget-value", 4, "agreement", "learned that 3 was chosen"),
+        ("zab", "no-dedup", 4, "exactly-once", "performed request"),
         ("two-phase", "decision-not-logged", 1, "atomicity", "committed"),
     ] {
         let run = diagnosed(system, bug, seed);
@@ -68,8 +68,8 @@ fn an_invariant_is_explained_although_the_history_holds() {
 fn the_overlap_of_two_quorums_shows_the_mechanism_but_no_node() {
     for (system, bug, seed, mechanism) in [
         ("paxos", "half-majority", 1, Mechanism::EarlyAck),
-        ("raft", "no-up-to-date-check", 29, Mechanism::LostInHandover),
-        ("cache", "not-invalidated", 1, Mechanism::WrongLocalState),
+        ("raft", "no-up-to-date-check", 59, Mechanism::LostInHandover),
+        ("cache", "not-invalidated", 2, Mechanism::WrongLocalState),
     ] {
         let [why, _] = explain_sealed(&diagnosed(system, bug, seed), None).unwrap();
         assert_eq!((why.mechanism, &why.node, why.confidence), (mechanism, &None, Confidence::Low), "{}", texts(&why));

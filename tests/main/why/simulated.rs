@@ -99,15 +99,15 @@ fn no_more_is_claimed_than_the_records_show() {
         // Servers that store the value only later have not confirmed it.
         ("paxos", "read-not-completed", 133, Mechanism::UncommittedRead, None),
         // A read acknowledges nothing.
-        ("paxos", "read-not-completed", 69, Mechanism::UncommittedRead, None),
-        // A voter restarted with the value on its disk.
-        ("zab", "no-history-check", 79, Mechanism::LostInHandover, None),
-        // An earlier read needs two writes, of which the wrong one has the first.
-        ("raft", "no-up-to-date-check", 40, Mechanism::LostInHandover, None),
+        ("paxos", "read-not-completed", 9, Mechanism::UncommittedRead, None),
+        // The new leader restarted, but a voter had the value on its disk.
+        ("zab", "no-history-check", 104, Mechanism::LostInHandover, None),
+        // The new leader restarted, but a majority had the value on disk.
+        ("raft", "no-up-to-date-check", 65, Mechanism::LostInHandover, None),
         // All servers restarted right after the acknowledgment, but the value was on two disks. The lost decision has no value.
         ("two-phase", "decision-not-logged", 17, Mechanism::BrokenTransaction, None),
         // Two servers that had the value restarted.
-        ("two-phase", "vote-before-fsync", 85, Mechanism::LostInRestart, None),
+        ("two-phase", "vote-before-fsync", 3, Mechanism::LostInRestart, None),
     ] {
         let [why, _] = explain_sealed(&diagnosed(system, bug, seed), None).unwrap();
         assert_eq!((why.mechanism, why.node.as_deref()), (mechanism, node), "{bug}: {}", texts(&why));
@@ -121,9 +121,9 @@ fn steps_are_where_and_when_they_say() {
     for (system, bug, seed, mechanism) in [
         ("raft", "follower-read", 1, Mechanism::UnconfirmedRead),
         ("multi-paxos", "ack-before-chosen", 1, Mechanism::EarlyAck),
-        ("zab", "no-dedup", 3, Mechanism::AppliedTwice),
-        ("chain", "dirty-read", 11, Mechanism::UncommittedRead),
-        ("chain", "no-sequence-check", 20, Mechanism::WrongLocalState),
+        ("zab", "no-dedup", 4, Mechanism::AppliedTwice),
+        ("chain", "dirty-read", 16, Mechanism::UncommittedRead),
+        ("chain", "no-sequence-check", 3, Mechanism::WrongLocalState),
     ] {
         let run = diagnosed(system, bug, seed);
         let record = run.run.observed.record.as_ref().unwrap();

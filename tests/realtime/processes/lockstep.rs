@@ -71,6 +71,42 @@ fn a_program_that_does_nothing_does_not_pass() {
     simulate(&desk(), "--keys 1", "mute").exits(1).omits("✓").omits("liveness: liveness");
 }
 
+/// Registers on n1, in memory. With the argument `never`, every `cas` fails, which is wrong if it expects the right value.
+const REGISTERS: &str = r#"
+import json, sys
+values = {}
+for line in sys.stdin:
+    message = json.loads(line)
+    body, me = message["body"], message["dest"]
+    kind, key = body["type"], body.get("key")
+    reply = {"type": kind + "_ok"}
+    if kind == "init":
+        pass
+    elif me != "n1":
+        reply = {"type": "error", "code": 11}
+    elif kind != "write" and key not in values:
+        reply = {"type": "error", "code": 20}
+    elif kind == "read":
+        reply["value"] = values[key]
+    elif kind == "cas" and (values[key] != body["from"] or sys.argv[1] == "never"):
+        reply = {"type": "error", "code": 22}
+    else:
+        values[key] = body["value" if kind == "write" else "to"]
+    print(json.dumps({"src": me, "dest": message["src"], "body": {"in_reply_to": body["msg_id"], **reply}}))
+    print(json.dumps({"src": me, "dest": "host", "body": {"type": "done"}}), flush=True)
+"#;
+
+#[test]
+fn a_short_run_tests_a_cas_that_must_succeed() {
+    skip_without!(&["python3"]);
+    let desk = Desk::with(&[("registers.py", REGISTERS)]);
+    for seed in 1..=4 {
+        let command = format!("simulate --bin python3 --faults none --ops 20 --seed {seed} --out out -- registers.py");
+        desk.run(format!("{command} sound").as_str()).exits(0);
+        desk.run(format!("{command} never").as_str()).exits(1);
+    }
+}
+
 #[test]
 fn the_files_of_an_inconclusive_run_do_not_pass() {
     skip_without!(&["python3"]);

@@ -92,7 +92,7 @@ fn their_histories_show_known_bugs() {
     }
 }
 
-/// No seed draws these options.
+/// A seed seldom draws all these options together.
 #[test]
 fn idle_flushes_and_lazy_rows_survive_hard_faults() {
     let cache = algorithms::by_id("cache").unwrap();

@@ -32,6 +32,7 @@ mod play;
 pub use play::{Played, play};
 
 use crate::node::{Cluster, Mutant, NodeId, Role, System};
+use crate::outcome::Answer;
 use crate::registry::no_such;
 use crate::sim::{LONGEST, faults};
 use crate::units::duration;
@@ -55,6 +56,8 @@ pub struct Script {
     pub progress: bool,
     /// A kind of fault that occurs in the script and that the system does not tolerate: a violation is expected.
     pub beyond: Option<String>,
+    /// The verdict of an earlier run, if the text has its results.
+    pub recorded: Option<Answer>,
     /// The lines of the text.
     pub lines: Vec<Line>,
 }
@@ -148,8 +151,14 @@ impl Script {
             return Err(format!("beyond {fault}: {} tolerates it", system.about().entry.id));
         }
         let Head { options, progress, beyond, .. } = head;
-        Ok(Self { system, mutant, cluster, options, progress, beyond, lines })
+        Ok(Self { system, mutant, cluster, options, progress, beyond, recorded: recorded_verdict(text), lines })
     }
+}
+
+fn recorded_verdict(text: &str) -> Option<Answer> {
+    let mut results = text.lines().skip_while(|line| line.trim_end() != "judge").skip(1).peekable();
+    results.peek()?;
+    Some(if results.any(|line| line.starts_with("    ✗")) { Answer::Violated } else { Answer::Holds })
 }
 
 struct Head {

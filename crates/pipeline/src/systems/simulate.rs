@@ -11,8 +11,8 @@ use causet_formats::{self as formats, json_text};
 use causet_harness::runner::{HISTORY_FILE, MANIFEST_FILE, OutFolder, RUN_FILE, RunManifest, TRACES_FILE, TRUTH_FILE};
 use causet_lab::{self as lab, Experiment, FaultChoice, Judgement, Script, files};
 use causet_report::outcome::{
-    Answer, CheckResult, Circumstances, FaultSummary, InputError, LabReport, MutantRow, Report, RunFailure, ScriptRun,
-    SeedFailure, SeedSearch, Simulation, StoryLine, Uncertainty, Unjudged, Unknown,
+    Answer, CheckResult, Circumstances, FaultSummary, InputError, LabReport, MutantRow, RemarkKind, Report, RunFailure,
+    ScriptRun, SeedFailure, SeedSearch, Simulation, StoryLine, Uncertainty, Unjudged, Unknown,
 };
 use causet_report::units::show_seconds;
 use causet_systems::node::record::note_text;
@@ -30,6 +30,9 @@ use std::sync::atomic::{AtomicU64, Ordering};
 /// The files of a simulated run.
 pub(super) const RUN_FILES: [&str; 4] = [HISTORY_FILE, TRACES_FILE, TRUTH_FILE, RUN_FILE];
 
+const OTHER_VERSION: &str =
+    "it ends differently than its text says: another version of Causet recorded it, or its steps were edited";
+
 /// What to do with a run beside checking it.
 #[derive(Clone, Debug, Default)]
 pub struct SimulateOptions {
@@ -39,6 +42,8 @@ pub struct SimulateOptions {
     pub out: Option<PathBuf>,
     /// The `run.toml` that is replayed. It may be replaced even if it was edited.
     pub replayed: Option<PathBuf>,
+    /// Whether another version of Causet has recorded the experiment.
+    pub is_of_other_version: bool,
 }
 
 /// Runs and checks an experiment. The explanations of its violations come from the history, the traces, the list of faults
@@ -63,7 +68,28 @@ pub fn simulate(experiment: &Experiment, options: &SimulateOptions, context: &Co
         of_history.for_each(|result| withhold_untested(result, format!("{text}; try more operations")));
     }
     require_faults(&mut report, experiment, &named_faults(experiment));
+    if options.is_of_other_version {
+        warn_of_missed_bug(experiment, &mut report);
+    }
     report
+}
+
+/// A stored run repeats its faults, but an algorithm that has changed may meet them at other steps.
+fn warn_of_missed_bug(experiment: &Experiment, report: &mut Report) {
+    let Some(bug) = experiment.mutant.filter(|_| report.answer() != Some(Answer::Violated)) else { return };
+    let system = experiment.system.about().entry.id;
+    let text = format!(
+        "another version of Causet recorded it, and in this one its faults don't show the seeded bug; to find a run that does: \
+         causet simulate {system} --mutant {} --hard --seeds 1..200",
+        bug.id
+    );
+    warn(report, text);
+}
+
+/// Adds a warning about the run that the results are of.
+fn warn(report: &mut Report, text: String) {
+    let run = report.results.first().map(|result| result.input.clone()).unwrap_or_default();
+    report.remark(&run, RemarkKind::Warning, [text]);
 }
 
 /// Reports the run of an experiment, which may be minimized, and writes its files.
@@ -217,6 +243,7 @@ pub fn play_script(script: &Script, with_mutant: bool) -> Report {
     let system = script.system.about().entry.id;
     let mutant = script.mutant.filter(|_| with_mutant).map(|mutant| mutant.id.to_owned());
     let played = lab::play(script, with_mutant, Shrink::Auto);
+    let answer = played.judgement.answer();
     report.results = played.judgement.results;
     for result in &mut report.results {
         result.input = mutant.as_ref().map_or_else(|| system.to_owned(), |mutant| format!("{system} {mutant}"));
@@ -225,6 +252,9 @@ pub fn play_script(script: &Script, with_mutant: bool) -> Report {
     let is_whole = with_mutant || script.mutant.is_none();
     if let Some(line) = played.idle.first().filter(|_| is_whole) {
         report.cause = Some(Unknown::new("impossible-step", line));
+    }
+    if is_whole && script.recorded.is_some_and(|recorded| recorded != answer || !played.idle.is_empty()) {
+        warn(&mut report, OTHER_VERSION.to_owned());
     }
     report.lab = Some(LabReport::Script(ScriptRun { system: system.to_owned(), mutant, steps: played.steps }));
     report

@@ -1,4 +1,4 @@
-//! How much longer a real process waits for the response to a large message. Repeating it too early only adds to the load.
+//! How much longer a node waits for the response to a large message. Repeating it too early only adds to the load.
 
 use crate::node::MILLISECOND;
 

@@ -1,6 +1,6 @@
 //! The definition of a system: an [`Algorithm`] and its [`SystemInfo`].
 
-use super::{Barrier, ClientOperation, ClockRules, Cluster, NodeId, Note, Random};
+use super::{Barrier, ClientOperation, ClockRules, Cluster, NodeId, Note, Performed, Random};
 use crate::registry::{Entry, suggest};
 use crate::units::duration;
 use causet_checkers::history::Value;
@@ -42,6 +42,10 @@ pub struct SystemInfo {
     /// The read of a key with which all clients end a run, once the servers have settled. It shows whether replicas that
     /// may diverge have converged.
     pub last_read: fn(&Value) -> Option<ClientOperation>,
+    /// For systems whose clients retry nothing: the operation to call after those reads, until there is none. It exercises what
+    /// has only failed so far, by chance.
+    #[doc(hidden)]
+    pub last_attempt: fn(&[Performed]) -> Option<ClientOperation>,
     /// How the nodes maintain their logical clocks; only known bugs change this.
     pub clock_rules: fn(Option<&'static Mutant>) -> ClockRules,
     /// The `n`-th membership change of a run for the administrator to request, if the system supports such changes.
@@ -66,6 +70,7 @@ impl SystemInfo {
         milestones: &[],
         promises_with: |_| None,
         last_read: |_| None,
+        last_attempt: |_| None,
         clock_rules: |_| ClockRules::default(),
         reconfigure: |_, _, _| None,
     };
@@ -240,8 +245,6 @@ pub struct Setup {
 }
 
 impl Setup {
-    /// The option that a real process sets for all its nodes: the number of its server.
-    pub(crate) const HOME: &'static str = "@home";
     /// The option that a real process sets for a client; see [`Setup::last_number`].
     pub(crate) const LAST_NUMBER: &'static str = "@last-number";
     /// The option that a real process sets for a server; see [`Setup::has_lost_disk`].
@@ -251,14 +254,13 @@ impl Setup {
         self.options.iter().find(|(known, _)| known == name)?.1.parse().ok()
     }
 
-    /// The server in whose real process this node runs; `None` in a simulation.
+    /// The server in whose process this node runs; `None` unless the option `colocated` is on.
     pub fn home(&self) -> Option<NodeId> {
-        self.reserved(Self::HOME).map(|number| NodeId(number as u16))
+        self.home_of(self.me)
     }
 
-    /// Whether the node runs in a real process: it then does nothing that only serves to provoke bugs.
-    pub fn is_served(&self) -> bool {
-        self.home().is_some()
+    pub(crate) fn home_of(&self, node: NodeId) -> Option<NodeId> {
+        (self.value_of(&COLOCATED) == "on").then(|| NodeId(node.0 % self.cluster.servers))
     }
 
     /// Whether the server's disk replaces one that was lost, so that an empty log does not mean that it is new.
@@ -291,14 +293,27 @@ impl Setup {
 
     /// The value of an option, or its default; empty if the option does not exist.
     pub fn option(&self, about: &SystemInfo, name: &str) -> String {
-        let chosen = self.options.iter().rev().find(|(known, _)| known == name).map(|(_, value)| value.clone());
-        let default = || about.options.iter().find(|knob| knob.name == name).map(|knob| knob.default.to_owned());
-        chosen.or_else(default).unwrap_or_default()
+        let default = || about.options.iter().find(|knob| knob.name == name).map(|knob| knob.default);
+        self.chosen(name).or_else(default).unwrap_or_default().to_owned()
+    }
+
+    /// The value of an option that several systems share, or its default.
+    pub(crate) fn value_of(&self, option: &SystemOption) -> &str {
+        self.chosen(option.name).unwrap_or(option.default)
+    }
+
+    fn chosen(&self, name: &str) -> Option<&str> {
+        self.options.iter().rfind(|(known, _)| known == name).map(|(_, value)| value.as_str())
     }
 
     /// The value of an option that is a time, in nanoseconds.
     pub fn time(&self, about: &SystemInfo, name: &str) -> u64 {
         milliseconds(&self.option(about, name)).unwrap_or(1) * 1_000_000
+    }
+
+    /// Like [`Setup::time`], for an option that several systems share.
+    pub(crate) fn time_of(&self, option: &SystemOption) -> u64 {
+        milliseconds(self.value_of(option)).unwrap_or(1) * 1_000_000
     }
 
     /// The value of a numeric option.
@@ -356,6 +371,15 @@ pub const LINKS: SystemOption = SystemOption {
     default: "unordered",
     allowed: Allowed::Words(&["unordered", "fifo"]),
     tries: &[],
+};
+
+/// The option that says where clients run. Between a client and the server in its process, no message is duplicated.
+pub(crate) const COLOCATED: SystemOption = SystemOption {
+    name: "colocated",
+    summary: "whether each client runs in the process of a server, and asks that one first, as on real servers",
+    default: "off",
+    allowed: Allowed::Words(&["off", "on"]),
+    tries: &["on"],
 };
 
 /// Checks the invariants after each step of a server, and keeps the state that this needs. It must be cheap if nothing

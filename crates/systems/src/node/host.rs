@@ -36,6 +36,10 @@ pub trait Environment {
     fn set_timer(&mut self, node: NodeId, timer: Timer, number: u64, after: u64);
     /// Writes to the disk. [`HostInput::Durable`] or [`HostInput::DiskFailed`] follows.
     fn write(&mut self, by: Incarnation, write: NewWrite);
+    /// Whether it has a writer for [`Environment::checkpoint`]. Otherwise, checkpoints become ordinary writes.
+    fn writes_in_background(&self) -> bool {
+        false
+    }
     /// Offers a shorter form of a log, after the writes of the same step.
     fn checkpoint(&mut self, _checkpoint: LogCheckpoint) {}
     /// What is in the database of a server that has one, the first time that it is asked for.
@@ -342,6 +346,11 @@ impl<'a> Host<'a> {
         HostInput::Invoke { operation, process }
     }
 
+    /// The server in whose process a node runs, if clients are colocated.
+    pub(crate) fn home(&self, node: NodeId) -> Option<NodeId> {
+        self.setup.home_of(node)
+    }
+
     /// Starts a node with the data on its disk.
     pub fn start(&mut self, env: &mut impl Environment, node: NodeId, found: DiskContents) -> Stepped {
         let setup = Setup { me: node, ..self.setup.clone() };
@@ -444,6 +453,12 @@ impl<'a> Host<'a> {
             self.abort(node, failure);
         } else {
             self.note_violations(node, done);
+        }
+        if !env.writes_in_background() {
+            let of = &mut self.nodes[node.index()];
+            for checkpoint in checkpoints.drain(..).filter(|_| !panicked) {
+                checkpoint.add_as_write(&mut effects, &mut of.next_barrier, &mut of.random);
+            }
         }
         let halted = self.apply(env, node, &*process, span, &mut effects) || panicked;
         if !halted && !checkpoints.is_empty() {

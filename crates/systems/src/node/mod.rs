@@ -48,6 +48,7 @@ mod random;
 pub mod record;
 mod values;
 
+pub(crate) use algorithm::COLOCATED;
 #[doc(hidden)]
 pub use algorithm::{ANY_ROLE, LINKS, PROTOCOL_ERROR};
 pub use algorithm::{

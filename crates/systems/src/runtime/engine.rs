@@ -48,7 +48,7 @@ impl<'a> Engine<'a> {
         links: Vec<Option<Link>>,
         tell: &Tell,
     ) -> Result<(Self, DiskContents), String> {
-        let (about, mut setup) = (system.about(), options.setup(layout));
+        let (about, mut setup) = (system.about(), options.setup(system.about(), layout));
         if folder.index().label.is_rebuilt {
             setup.options.push((Setup::LOST_DISK.to_owned(), "1".to_owned()));
         }

@@ -27,6 +27,13 @@ const DEFAULTS: &[(&str, &str)] = &[
     ("split", "100000"),
 ];
 
+/// The same for options that no protocol shares, so that a user's algorithm may have its own of that name.
+const BUILT_IN_DEFAULTS: &[(&str, &str)] =
+    &[("attempt-timeout", "500ms"), ("resend", "1024"), ("tend", "1000ms"), ("patience", "10"), ("task-time", "0ms")];
+
+/// The options that can have only one value on a real server.
+const FIXED: &[(&str, &str)] = &[("colocated", "on"), ("append-returns", "length")];
+
 /// By system, the options that decide where data is or which servers have it. A folder keeps their values.
 const LAYOUT_OPTIONS: &[(&str, &[&str])] =
     &[("kv", &["replicas", "reads", "writes", "virtual-nodes"]), ("spanner", &["shards"]), ("mapreduce", &["reduces"])];
@@ -176,6 +183,11 @@ impl ServeOptions {
             return Err(format!("{} is not a folder", files.display()));
         }
         self.options.iter().try_for_each(|(name, value)| about.check_option(name, value))?;
+        for (name, value) in &self.options {
+            if let Some((_, fixed)) = FIXED.iter().find(|(of, fixed)| of == name && fixed != value) {
+                return Err(format!("--option {name}={value}: a real server always has `{fixed}`"));
+            }
+        }
         if self.initial_members.is_some() && !about.serves_membership_changes() {
             return Err("--initial-members: only raft and cache can change their members".to_owned());
         }
@@ -227,7 +239,7 @@ impl ServeOptions {
 
     /// What the folder must agree with.
     pub(super) fn claim(&self, about: &SystemInfo, layout: Layout) -> Claim {
-        let (system, setup) = (about.entry.id, self.setup(layout));
+        let (system, setup) = (about.entry.id, self.setup(about, layout));
         let names = LAYOUT_OPTIONS.iter().filter(|(id, _)| *id == system).flat_map(|(_, names)| *names);
         Claim {
             me: layout.me,
@@ -241,19 +253,18 @@ impl ServeOptions {
     }
 
     /// The configuration of the nodes. Options that a system lacks reach the protocols inside it.
-    pub(super) fn setup(&self, layout: Layout) -> Setup {
+    pub(super) fn setup(&self, about: &SystemInfo, layout: Layout) -> Setup {
         // Some seeded bugs show only while a row is loaded, which a lazy row seldom is.
-        let defaults = DEFAULTS.iter().filter(|(name, _)| *name != "rows" || self.mutant.is_none());
-        let defaults = defaults.map(|(name, value)| ((*name).to_owned(), (*value).to_owned()));
-        let home = (Setup::HOME.to_owned(), layout.me.0.to_string());
-        let options = [home].into_iter().chain(defaults).chain(self.options.iter().cloned()).collect();
+        let defaults = defaults(about).filter(|(name, _)| *name != "rows" || self.mutant.is_none());
+        let defaults = defaults.map(|(name, value)| (name.to_owned(), value.to_owned()));
+        let options = defaults.chain(self.options.iter().cloned()).collect();
         Setup { me: layout.me, cluster: layout.cluster(), mutant: self.mutant, options }
     }
 
     /// How many bytes of joined writes a server may have under way. Those of all servers take at most half of what a leader
     /// accepts, so it never refuses them for their size.
     pub(super) fn max_joined_bytes(&self, about: &SystemInfo, layout: Layout) -> usize {
-        let share = self.setup(layout).number(about, MOST_UNCOMMITTED.name) / (2 * u64::from(layout.servers));
+        let share = self.setup(about, layout).number(about, MOST_UNCOMMITTED.name) / (2 * u64::from(layout.servers));
         share.min(MAX_JOINED_BYTES) as usize
     }
 
@@ -261,7 +272,7 @@ impl ServeOptions {
     pub(super) fn identity(&self, about: &SystemInfo) -> String {
         let mut chosen: std::collections::BTreeMap<_, _> = self.options.iter().cloned().collect();
         let of_system = about.options.iter().map(|option| (option.name, option.default));
-        let defaults: std::collections::BTreeMap<_, _> = of_system.chain(DEFAULTS.iter().copied()).collect();
+        let defaults: std::collections::BTreeMap<_, _> = of_system.chain(defaults(about)).collect();
         chosen.retain(|name, value| defaults.get(&**name) != Some(&&**value));
         let options: String = chosen.iter().map(|(name, value)| format!(", {name}={value}")).collect();
         let bug = self.mutant.map(|mutant| format!(", known bug {}", mutant.id)).unwrap_or_default();
@@ -269,6 +280,12 @@ impl ServeOptions {
         let members = members.map(|members| format!(", {members} initial members")).unwrap_or_default();
         format!("{} with {} servers{members}{options}{bug}", about.entry.id, self.cluster.len())
     }
+}
+
+/// The values of a system's options on a real server, where they are not those in a simulation.
+fn defaults(about: &SystemInfo) -> impl Iterator<Item = (&'static str, &'static str)> {
+    let built_in = if crate::algorithms::by_id(about.entry.id).is_some() { BUILT_IN_DEFAULTS } else { &[] };
+    DEFAULTS.iter().chain(built_in).chain(FIXED).copied()
 }
 
 /// Which nodes run in which process: each has its server and the same number of ids for clients. So servers remember a

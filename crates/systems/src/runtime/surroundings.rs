@@ -83,6 +83,10 @@ impl Environment for Surroundings {
         self.jobs.push(Job::Write(write, traced));
     }
 
+    fn writes_in_background(&self) -> bool {
+        true
+    }
+
     fn checkpoint(&mut self, checkpoint: LogCheckpoint) {
         // The step may have written more since it made the checkpoint.
         let later =

@@ -357,7 +357,7 @@ impl<'a> World<'a> {
 
     fn run(&mut self, until: u64) -> End {
         let mut limit = 0;
-        while let Some((time, happening)) = self.env.queue.pop() {
+        while let Some((time, happening)) = self.env.queue.pop().or_else(|| self.after_silence()) {
             if !self.env.healed {
                 limit = self.env.active_ns + self.config.settle_ns;
             }
@@ -408,10 +408,36 @@ impl<'a> World<'a> {
     /// Whether the servers have settled and the final reads are complete. Plans those reads when they are due.
     fn is_finished(&mut self) -> bool {
         if self.system.clients_retry() {
-            self.host.unsettled().is_none() && !self.read_last()
+            self.host.unsettled().is_none() && !self.repeat_failures() && !self.read_last()
         } else {
-            !self.read_remaining_keys() && self.host.unsettled().is_none()
+            !self.read_remaining_keys() && !self.make_last_attempt() && self.host.unsettled().is_none()
         }
+    }
+
+    /// Idle servers may have no timers, so that nothing happens any more before the run is finished.
+    fn after_silence(&mut self) -> Option<(u64, Happening)> {
+        if self.env.healed && self.repeat_failures() { self.env.queue.pop() } else { None }
+    }
+
+    /// A transaction may be aborted by a conflict alone. So before that counts against liveness, one that has failed since the
+    /// faults healed is called again, while the other clients are idle. Returns whether one is.
+    fn repeat_failures(&mut self) -> bool {
+        let (performed, healed_ns) = (self.host.operations().performed(), self.env.active_ns);
+        if never_successful(performed, healed_ns, self.config.cluster).is_none() {
+            return false;
+        }
+
+        let ending_ns = self.ending_ns.unwrap_or(u64::MAX);
+        let repeated = performed.iter().filter(|of| of.call_ns >= ending_ns).count();
+        let mut failed =
+            performed.iter().filter(|of| (healed_ns..ending_ns).contains(&of.call_ns) && of.outcome == Response::Fail);
+        let Some(failure) = failed.nth(repeated) else { return false };
+
+        let (client, begin) = (failure.client, self.env.now + MILLISECOND);
+        self.env.clients.plan(client, failure.operation.clone(), begin);
+        self.env.queue.push(begin, Happening::Invoke(client));
+        self.ending_ns.get_or_insert(begin);
+        true
     }
 
     /// Lets all clients read all keys at the end. Returns whether they have something to read.
@@ -424,7 +450,7 @@ impl<'a> World<'a> {
         if !self.env.clients.end_with(&last, begin) {
             return false;
         }
-        self.ending_ns = Some(begin);
+        self.ending_ns.get_or_insert(begin);
         for client in self.config.cluster.clients() {
             self.env.queue.push(begin, Happening::Invoke(client));
         }

@@ -1,6 +1,6 @@
 //! Maelstrom's workloads for the simulator, in which a workload has no state. Each value is written once.
 
-use crate::node::{ClientOperation, Draw, Promise, SystemInfo, Workload};
+use crate::node::{ClientOperation, Draw, Performed, Promise, Response, SystemInfo, Workload};
 use crate::statistics::mixed;
 use causet_checkers::history::Value;
 
@@ -18,6 +18,7 @@ pub(super) const ALL: [SystemInfo; 2] = [
         workloads: &[Workload { id: "lin-kv", summary: "reads, writes and compare-and-sets", next: register }],
         promises: &[Promise::new("cas-register", "linearizable")],
         last_read: |key| Some(ClientOperation::new("read", key.clone(), Value::Nil)),
+        last_attempt: promising_cas,
         ..SystemInfo::EMPTY
     },
     SystemInfo {
@@ -46,6 +47,24 @@ fn register(draw: &mut Draw<'_>) -> ClientOperation {
             ClientOperation::new("cas", key, Value::list([value(expected), value(draw.unique)]))
         }
     }
+}
+
+/// A `cas` that expects what was read last, if every `cas` so far has failed. Most of them do, since the workload has no state.
+fn promising_cas(performed: &[Performed]) -> Option<ClientOperation> {
+    let outcomes = || performed.iter().filter(|of| of.operation.function == "cas").map(|of| &of.outcome);
+    let has_succeeded = |outcome: &Response| matches!(outcome, Response::Ok(output) if *output != Value::Bool(false));
+    if outcomes().next().is_none() || outcomes().any(has_succeeded) {
+        return None;
+    }
+
+    performed.iter().rev().find_map(|of| match &of.outcome {
+        Response::Ok(read) if of.operation.function == "read" && !read.is_nil() => {
+            // The values of the workload are all above this one.
+            let input = Value::list([read.clone(), Value::Int(FIRST_VALUE as i64 - 1)]);
+            Some(ClientOperation::new("cas", of.operation.key.clone(), input))
+        }
+        _ => None,
+    })
 }
 
 fn read_step(key: Value) -> Value {

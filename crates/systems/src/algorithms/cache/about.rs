@@ -2,11 +2,11 @@
 
 use super::mutants;
 use crate::algorithms::common::{
-    APPEND, EXPIRY, ExactlyOnce, FLUSH, LEADER, MIXED, MOST_UNCOMMITTED, MULTI_KEY, PIECE, READS, ROWS, SNAPSHOT_AFTER,
-    TOLERATED_WITH_BLOBS, TRANSACTIONS, TRANSFER, reconfigure,
+    APPEND, EVERYTHING, EXPIRY, ExactlyOnce, FLUSH, LARGE_LOG, LEADER, MIXED, MOST_UNCOMMITTED, MULTI_KEY, PIECE,
+    READS, ROWS, SNAPSHOT_AFTER, TRANSACTIONS, TRANSFER, reconfigure,
 };
 use crate::algorithms::raft::{ELECTION_TIMEOUT, HEARTBEAT};
-use crate::node::{Allowed, Promise, SystemInfo, SystemOption};
+use crate::node::{Allowed, COLOCATED, Promise, SystemInfo, SystemOption};
 use crate::registry::Entry;
 
 static INVARIANTS: &[(&str, &str)] = &[
@@ -40,6 +40,8 @@ pub(super) static ABOUT: SystemInfo = SystemInfo {
         SNAPSHOT_AFTER,
         PIECE,
         TRANSFER,
+        LARGE_LOG,
+        COLOCATED,
         MOST_UNCOMMITTED,
         HEARTBEAT,
         ELECTION_TIMEOUT,
@@ -48,11 +50,10 @@ pub(super) static ABOUT: SystemInfo = SystemInfo {
     invariants: INVARIANTS,
     mutants: mutants::ALL,
     roles: &[LEADER],
-    tolerates: TOLERATED_WITH_BLOBS,
+    tolerates: EVERYTHING,
     triggers: &["invalidate", "fill", "miss", "commit", "elected", "installed"],
     settles: &["elected"],
     milestones: &["elected", "step-down", "installed", "repair", "members"],
-    // `tolerates` omits the fault `membership`, because that list decides which faults a released seed draws.
     reconfigure,
     ..SystemInfo::EMPTY
 };

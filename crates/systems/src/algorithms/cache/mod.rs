@@ -33,7 +33,7 @@ use hot::Hot;
 use interface::Keys;
 use message::{Message, Record};
 use reads::{Load, Read};
-use std::collections::{BTreeMap, BTreeSet};
+use std::collections::BTreeMap;
 use table::{Table, Written};
 
 /// The part of a server that replicates the log.
@@ -185,11 +185,6 @@ impl Server {
         self.rows.get(key).is_some_and(|&index| index > 0 && index >= self.rows_valid_from)
     }
 
-    /// Whether rows may be missing or outdated although the disk is intact.
-    fn defers_rows(&self) -> bool {
-        self.has_lazy_rows || self.setup.is_served()
-    }
-
     /// Brings a row on disk up to date with the state machine.
     fn write_row(&mut self, key: &str, out: &mut Out<'_>) {
         if self.raft.is_on_disk() {
@@ -212,7 +207,7 @@ impl Server {
     /// Continues with what the replicated log has brought in this step.
     fn follow_log(&mut self, out: &mut Out<'_>) {
         if self.raft.restored() {
-            self.restore(out);
+            self.restore();
         }
         for (index, batch, results) in self.raft.take_applied() {
             for (command, result) in batch.iter().zip(results) {
@@ -265,21 +260,13 @@ impl Server {
     }
 
     /// A snapshot has replaced all rows, or the server has just started.
-    fn restore(&mut self, out: &mut Out<'_>) {
+    fn restore(&mut self) {
         if !self.setup.has(&mutants::KEPT_OVER_SNAPSHOT) {
             self.hot.clear();
         }
         self.loads.values_mut().for_each(|load| load.replaced = true);
-        if self.defers_rows() {
-            // A real table is too large for one step, so each row is written when it is next read.
-            self.rows_valid_from = self.raft.applied_index();
-            return;
-        }
-
-        // The snapshot does not have the keys that were deleted since the rows were written.
-        for key in self.raft.state().keys().chain(self.rows.keys().cloned()).collect::<BTreeSet<String>>() {
-            self.write_row(&key, out);
-        }
+        // A table may be too large for one step, so each row is written when it is next read.
+        self.rows_valid_from = self.raft.applied_index();
     }
 }
 

@@ -196,12 +196,12 @@ impl Server {
 
         // A row that is damaged, or not the one that was written last (since the disk is full, say), is replaced.
         let expected = if self.has_current_row(key) { self.rows.get(key).copied() } else { None };
-        let any = self.setup.has(&mutants::STALE_FILL) && (expected.is_some() || !self.setup.is_served());
+        let any = self.setup.has(&mutants::STALE_FILL) && expected.is_some();
         let value = match bytes.map(codec::decode::<(Index, Datum)>) {
             None if any => Datum::Nil,
             Some(Ok(((index, value), _))) if any || expected == Some(index) => value,
             _ => {
-                if expected.is_some() || bytes.is_some() && !self.defers_rows() {
+                if expected.is_some() {
                     out.note("repair", []);
                 }
                 self.write_row(key, out);

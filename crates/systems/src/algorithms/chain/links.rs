@@ -111,7 +111,7 @@ impl Server {
             return;
         }
         if self.config.joining.is_some_and(|(server, since)| server == from && complete != Some(since)) {
-            return self.send_whole_state(from, out);
+            return self.await_request_for_pieces(from, out);
         }
         self.commit(committed, out);
         if last < self.history.last() && self.successor_had == Some(last) {

@@ -24,13 +24,13 @@ mod rebuild;
 mod supervision;
 
 use super::common::{
-    APPEND, Ask, ClientMessage, Command, Kv, MIXED, PIECE, Pacing, Piece, READS, Reply, SNAPSHOT_AFTER, SessionClient,
-    TOLERATED, TRANSFER, asks_and_replies,
+    APPEND, Ask, ClientMessage, Command, Kv, LARGE_LOG, MIXED, PIECE, Pacing, Piece, READS, Reply, SNAPSHOT_AFTER,
+    SessionClient, TOLERATED, TRANSFER, asks_and_replies,
 };
 use super::raft;
 use crate::node::{
-    Algorithm, Allowed, Barrier, Effects, MILLISECOND, NodeId, NodeInput, Part, Process, Promise, Setup, SystemInfo,
-    SystemOption, Timer, carries, codec,
+    Algorithm, Allowed, Barrier, COLOCATED, Effects, MILLISECOND, NodeId, NodeInput, Part, Process, Promise, Setup,
+    SystemInfo, SystemOption, Timer, carries,
 };
 use crate::registry::Entry;
 use clients::Read;
@@ -58,8 +58,8 @@ pub enum Message {
     Update { epoch: u64, number: u64, command: Command },
     /// All servers from the sender to the tail have the updates up to this number.
     Acknowledge { epoch: u64, number: u64 },
-    /// All data, for a server that joins.
-    State { epoch: u64, history: Box<History> },
+    /// Keeps the numbers of the later variants, by which servers know them.
+    Unused,
     /// The heartbeat to all servers: the last update, the last committed one, and whether the data is complete.
     Alive { epoch: u64, last: u64, committed: u64, complete: Option<u64> },
     /// A server with an uncommitted update of a key asks the tail which updates are committed.
@@ -179,15 +179,11 @@ impl Server {
     fn write(&mut self, record: Record, out: &mut Out<'_>) -> Barrier {
         self.records += 1;
         self.compaction.grown(&record);
-        if !self.compaction.is_due(self.records) {
-            return out.persist(vec![record]);
+        // The state may be written in the background, where nothing waits for it, so the record is needed as well.
+        out.persist(vec![record]);
+        if self.compaction.is_due(self.records) {
+            self.checkpoint(out);
         }
-
-        // A real server may write the state in the background, and nothing waits for that.
-        if self.setup.is_served() {
-            out.persist(vec![record]);
-        }
-        self.checkpoint(out);
         out.last_barrier()
     }
 
@@ -208,10 +204,6 @@ impl Server {
             Message::Ask(ask) => self.ask(from, ask, out),
             Message::Update { epoch, number, command } => self.update(from, epoch, number, command, out),
             Message::Acknowledge { epoch, number } => self.acknowledged(from, epoch, number, out),
-            Message::State { epoch, history } => {
-                let bytes = codec::size(&history) as u64;
-                self.copy(epoch, *history, bytes, out);
-            }
             Message::AskState { epoch } => self.asked_for_pieces(from, epoch, out),
             Message::StatePiece { epoch, piece } => self.take_piece(from, epoch, &piece, out),
             Message::StateReceived { of, received } => self.piece_received(from, of, received, out),
@@ -222,7 +214,7 @@ impl Server {
             Message::Version { epoch, read } => self.version(from, epoch, read, out),
             Message::Latest { epoch, read, number } => self.latest(epoch, read, number, out),
             Message::Lost { epoch } => self.remove_lost(from, epoch, out),
-            Message::Reply(_) | Message::Service(_) => {}
+            Message::Reply(_) | Message::Service(_) | Message::Unused => {}
         }
     }
 }
@@ -316,8 +308,10 @@ static ABOUT: SystemInfo = SystemInfo {
             tries: &[],
         },
         SNAPSHOT_AFTER,
-        SystemOption { tries: &[], ..PIECE },
+        PIECE,
         TRANSFER,
+        LARGE_LOG,
+        COLOCATED,
     ],
     workloads: &[MIXED, APPEND, READS],
     invariants: invariants::ALL,
@@ -329,6 +323,6 @@ static ABOUT: SystemInfo = SystemInfo {
     ],
     tolerates: TOLERATED,
     triggers: &["update", "commit", "configure", "copied"],
-    milestones: &["configure"],
+    milestones: &["configure", "too-old-to-join"],
     ..SystemInfo::EMPTY
 };

@@ -2,7 +2,6 @@
 
 use super::configuration::Configuration;
 use super::{HEARTBEAT, Message, Out, Record, SERVICE, Server, mutants};
-use crate::algorithms::common::Pacing;
 use crate::node::{NodeId, Timer};
 
 /// The last heartbeat of a server.
@@ -38,7 +37,7 @@ impl Server {
         let (epoch, complete) = (self.config.epoch, self.complete);
         let (last, committed) = (self.history.last(), self.history.committed());
         for server in self.setup.cluster.members().filter(|server| *server != self.setup.me) {
-            if self.saving_copy.is_some() && self.pacing == Pacing::Paced {
+            if self.saving_copy.is_some() {
                 // Writing a large copy takes longer than a server may be silent. A heartbeat of an outdated epoch neither
                 // claims the data nor denies it.
                 out.send(server, Message::Alive { epoch: 0, last: 0, committed: 0, complete: None });

@@ -13,11 +13,10 @@
 mod invariants;
 mod mutants;
 
-use super::common::Compaction;
-use super::common::TOLERATED;
+use super::common::{Compaction, LARGE_LOG, TOLERATED};
 use crate::node::{
-    Algorithm, ClientOperation, ClockRules, Draw, Effects, Mutant, NodeId, NodeInput, Process, Response, Setup,
-    SystemInfo, Timer, Workload,
+    Algorithm, Allowed, ClientOperation, ClockRules, Draw, Effects, Mutant, NodeId, NodeInput, Process, Response,
+    Setup, SystemInfo, SystemOption, Timer, Workload,
 };
 use crate::registry::Entry;
 use causet_checkers::history::Value;
@@ -154,10 +153,11 @@ impl Server {
 
     /// Sends each server some of the messages that it has not acknowledged.
     fn again(&mut self, out: &mut Out<'_>) {
+        let most = self.setup.number(&ABOUT, "resend") as usize;
         for peer in self.setup.cluster.members().filter(|peer| *peer != self.setup.me) {
             let has = self.acknowledged.get(&peer).copied().unwrap_or(0);
             let missing = (self.forgotten + 1..).zip(&self.sent).skip(has.saturating_sub(self.forgotten) as usize);
-            for (number, (after, text)) in missing.take(if self.setup.is_served() { 1024 } else { 8 }) {
+            for (number, (after, text)) in missing.take(most) {
                 let message = Message::Broadcast { number, after: after.clone(), text: *text };
                 out.send_after(out.last_barrier(), peer, message);
             }
@@ -291,6 +291,16 @@ static ABOUT: SystemInfo = SystemInfo {
     paper: "Birman, Schiper, Stephenson, Lightweight Causal and Atomic Group Multicast (1991); Lamport (1978); \
             Fidge (1988); Mattern (1989)",
     servers: 4,
+    options: &[
+        SystemOption {
+            name: "resend",
+            summary: "how many messages without an acknowledgment a server sends again to a peer at a time",
+            default: "8",
+            allowed: Allowed::Number(1, 1 << 20),
+            tries: &["1024"],
+        },
+        LARGE_LOG,
+    ],
     workloads: &[Workload { id: "talk", summary: "clients broadcast messages by way of all servers", next }],
     invariants: invariants::ALL,
     mutants: mutants::ALL,

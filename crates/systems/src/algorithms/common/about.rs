@@ -28,7 +28,7 @@ pub(crate) const fn stem(file: &'static str) -> &'static str {
 
 /// The faults that a protocol for crashes and an asynchronous network tolerates, damage of blobs that it can replace, and
 /// changes of the membership.
-const EVERYTHING: &[&str] = &[
+pub(crate) const EVERYTHING: &[&str] = &[
     "blob-rot",
     "scattered-write",
     "partition",
@@ -127,7 +127,7 @@ pub(crate) const TRANSFER: SystemOption = SystemOption {
     summary: "whether a lagging server gets data at each heartbeat, or in bounded pieces with backoff, as from real servers",
     default: "eager",
     allowed: Allowed::Words(&["eager", "paced"]),
-    tries: &[],
+    tries: &["paced"],
 };
 
 /// The option that says when the cache proposes a batch.
@@ -136,7 +136,7 @@ pub(crate) const FLUSH: SystemOption = SystemOption {
     summary: "whether a leader always collects writes for a millisecond, or only while a batch is uncommitted, as real servers do",
     default: "timed",
     allowed: Allowed::Words(&["timed", "idle"]),
-    tries: &[],
+    tries: &["idle"],
 };
 
 /// The option that says when the cache stores a row.
@@ -145,15 +145,17 @@ pub(crate) const ROWS: SystemOption = SystemOption {
     summary: "whether a row is stored with each write, or when it is next read, as on real servers",
     default: "eager",
     allowed: Allowed::Words(&["eager", "lazy"]),
-    tries: &[],
+    tries: &["lazy"],
 };
 
-/// Whether a seed draws a value for an option. A draw for one that came later would change the runs of released seeds.
-#[doc(hidden)]
-pub fn is_drawn(about: &SystemInfo, option: &SystemOption) -> bool {
-    ![TRANSFER.name, FLUSH.name, ROWS.name, crate::node::LINKS.name].contains(&option.name)
-        && (about.entry.id, option.name) != ("chain", PIECE.name)
-}
+/// The option that says from which size on a log is large; see [`super::Compaction`].
+pub(crate) const LARGE_LOG: SystemOption = SystemOption {
+    name: "large-log",
+    summary: "from how many bytes on a log is replaced, in the background, once it has outgrown the state",
+    default: "1048576",
+    allowed: Allowed::Number(1, 1 << 40),
+    tries: &["100", "1000"],
+};
 
 /// The option that limits [`super::Proposals`].
 pub const MOST_UNCOMMITTED: SystemOption = SystemOption {

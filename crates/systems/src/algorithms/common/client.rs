@@ -97,7 +97,7 @@ pub struct SessionClient<M: ClientMessage, R> {
     /// The latest log position that the client has seen, for systems that need it.
     seen: u64,
     asked: NodeId,
-    /// The server in whose real process the client runs. It is asked first, and again whenever another one was of no use.
+    /// The server in whose process the client runs. It is asked first, and again whenever another one was of no use.
     home: Option<NodeId>,
     sequence: u64,
     request: Option<Request<M::Machine>>,

@@ -1,5 +1,6 @@
 //! When the state of a server replaces its log.
 
+use super::LARGE_LOG;
 use crate::node::codec::size;
 use crate::node::database::Commit;
 use crate::node::{Barrier, Effects, LogCheckpoint, Setup};
@@ -7,21 +8,20 @@ use serde::Serialize;
 use std::sync::Arc;
 use std::sync::atomic::{AtomicUsize, Ordering};
 
-/// A real server lets its log grow to this many bytes at least.
-const LEAST: usize = 1 << 20;
-/// It may keep this many bytes of entries before a snapshot, however small that is.
-const LEAST_TRAIL: usize = 16 << 20;
+/// The entries that are kept before a snapshot may take this many times the bytes of a large log, however small the state is.
+const TRAIL_PER_LOG: usize = 16;
 /// Both limits if the state is on disk. Its size does not count then, since the log is in memory.
 const ON_DISK: usize = 32 << 20;
 /// What an entry costs in memory besides its content.
 const ENTRY: usize = 64;
 
-/// Says when a snapshot is due: after a number of entries, and in a real process also when the log has outgrown the last
+/// Says when a snapshot is due: after a number of entries, or when a large log has outgrown the last
 /// snapshot. So a log stays in proportion to the state, and snapshots cost each entry a constant share.
 #[derive(Debug)]
 pub(crate) struct Compaction {
     entries: u64,
-    weighs: bool,
+    /// The value of [`LARGE_LOG`].
+    large: usize,
     least: usize,
     least_trail: usize,
     /// The bytes of the entries since the last snapshot, and of that snapshot.
@@ -32,14 +32,9 @@ pub(crate) struct Compaction {
 impl Compaction {
     /// A snapshot is due after this many entries at the latest.
     pub(crate) fn new(setup: &Setup, entries: u64) -> Self {
-        Self {
-            entries,
-            weighs: setup.is_served(),
-            least: LEAST,
-            least_trail: LEAST_TRAIL,
-            log: 0,
-            state: Arc::default(),
-        }
+        let large: usize = setup.value_of(&LARGE_LOG).parse().unwrap_or(usize::MAX);
+        let least_trail = large.saturating_mul(TRAIL_PER_LOG);
+        Self { entries, large, least: large, least_trail, log: 0, state: Arc::default() }
     }
 
     pub(crate) fn keep_state_on_disk(&mut self) {
@@ -49,9 +44,7 @@ impl Compaction {
 
     /// Counts an entry that the next snapshot will replace.
     pub(crate) fn grown(&mut self, entry: &impl Serialize) {
-        if self.weighs {
-            self.log += ENTRY + size(entry);
-        }
+        self.log += ENTRY + size(entry);
     }
 
     /// Whether a snapshot is due, this many entries after the last one.
@@ -59,12 +52,12 @@ impl Compaction {
         entries >= self.entries || self.log > self.state_bytes().max(self.least)
     }
 
-    /// How many of the entries before a snapshot, the newest first, are worth keeping for a server that lags. In a real process,
-    /// another snapshot costs less than entries that are larger than the state.
+    /// How many of the entries before a snapshot, the newest first, are worth keeping for a server that lags. Another
+    /// snapshot costs less than entries that are larger than the state.
     pub(crate) fn trail<'a, T: Serialize + 'a>(&self, entries: impl Iterator<Item = &'a T>) -> u64 {
         let mut bytes = 0;
         let fits = |entry: &&T| {
-            bytes += if self.weighs { ENTRY + size(entry) } else { 0 };
+            bytes += ENTRY + size(entry);
             bytes <= self.state_bytes().max(self.least_trail)
         };
         entries.take_while(fits).count() as u64
@@ -74,9 +67,9 @@ impl Compaction {
         self.state.load(Ordering::Relaxed)
     }
 
-    /// Whether the next snapshot may be too large to write within a step. It never is in a simulation.
+    /// Whether the next snapshot may be too large to write within a step.
     fn is_large(&self) -> bool {
-        self.state_bytes() + self.log > 2 * LEAST
+        self.state_bytes() + self.log > self.large.saturating_mul(2)
     }
 
     /// Replaces the log by the records of a snapshot that the log leads to, so nothing has to wait for them. Returns their
@@ -103,10 +96,8 @@ impl Compaction {
         garbage: impl Send + 'static,
         out: &mut Effects<'_, M, R>,
     ) -> Barrier {
-        if self.weighs {
-            self.log = 0;
-            self.state = Arc::new((bytes as usize).into());
-        }
+        self.log = 0;
+        self.state = Arc::new((bytes as usize).into());
         match self.is_large() {
             true => out.rewrite_in_background(self.checkpoint(records, None, garbage)),
             false => out.rewrite(records),
@@ -127,9 +118,7 @@ impl Compaction {
 
     /// This state has replaced the log.
     pub(crate) fn done(&mut self, state: &impl Serialize) {
-        if self.weighs {
-            self.log = 0;
-            self.state = Arc::new(size(state).into());
-        }
+        self.log = 0;
+        self.state = Arc::new(size(state).into());
     }
 }

@@ -1,8 +1,7 @@
 //! Any value of a client, in messages and records that had only integers in 0.1.5.
 //!
-//! An integer keeps the bytes and the `Debug` text of an `i64`: stored logs contain the bytes, simulated runs depend on their
-//! number, and stored scripts quote the text. Postcard encodes a number alike as `i64` and as `i128`, so a number beyond `i64`
-//! can announce something else.
+//! An integer keeps the bytes and the `Debug` text of an `i64`: stored logs contain the bytes, and stored scripts quote the
+//! text. Postcard encodes a number alike as `i64` and as `i128`, so a number beyond `i64` can announce something else.
 
 use crate::node::codec;
 use causet_checkers::history::{Float, Value};

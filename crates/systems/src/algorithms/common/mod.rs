@@ -20,15 +20,14 @@ mod stream;
 mod transfer;
 mod workloads;
 
-#[doc(hidden)]
-pub use about::is_drawn;
 pub use about::{
     CHECKPOINT_AFTER, CLOCK_RATIO, LEADER, MOST_UNCOMMITTED, PIECE, SNAPSHOT_AFTER, TOLERATED, TOLERATED_WITH_BLOBS,
     TOLERATED_WITH_MEMBERSHIP, lease,
 };
-pub(crate) use about::{FLUSH, ROWS, TRANSFER, known_bugs, stem};
+pub(crate) use about::{EVERYTHING, FLUSH, LARGE_LOG, ROWS, TRANSFER, known_bugs, stem};
 pub use agreement::Agreement;
 pub use ballot::Ballot;
+pub(crate) use bank::ATTEMPT_TIMEOUT;
 pub use bank::{
     AUDITS, Balances, BankAudit, BankClient, BankMessage, BankOrder, BankPart, BankRecord, BankReply, BankRequest,
     BankStep, Books, Ledger, Prepared, TRANSFERS, TransactionId,
@@ -49,9 +48,9 @@ pub(crate) use machine::{keyspace, multi_key};
 pub use proposals::Proposals;
 pub use serving::{ExactlyOnce, Executed, Reader, Waiting, admit, answer, perform, reconfigure, redirect};
 pub(crate) use stream::{Decoder, Encoder, Interruption, Streamed};
-pub(crate) use transfer::{Assembly, Backoff, Pacing};
+pub(crate) use transfer::{Assembly, Pacing};
 pub use transfer::{Incoming, Outgoing, Piece, Reassembled};
+#[doc(hidden)]
+pub use workloads::sends_commands;
 pub use workloads::{APPEND, MIXED, READS};
 pub(crate) use workloads::{EXPIRY, MULTI_KEY, TRANSACTIONS};
-#[doc(hidden)]
-pub use workloads::{is_optional, sends_commands};

@@ -25,7 +25,7 @@ const MAX_TIMEOUT: u64 = 2000 * MILLISECOND;
 /// How a sender treats a receiver that does not answer.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(crate) enum Pacing {
-    /// It sends the whole window again at each opportunity. The runs of released seeds depend on that.
+    /// It sends the whole window again at each opportunity.
     Eager,
     /// As in TCP, it begins with a single piece, and allows one more in flight with each acknowledgment. After a timeout, it begins
     /// like that again, and doubles the timeout.
@@ -34,25 +34,24 @@ pub(crate) enum Pacing {
 
 impl Pacing {
     pub(crate) fn of(setup: &Setup) -> Self {
-        let chosen = setup.options.iter().rev().find(|(name, _)| name == TRANSFER.name);
-        if chosen.is_some_and(|(_, value)| value == "paced") { Self::Paced } else { Self::Eager }
+        if setup.value_of(&TRANSFER) == "paced" { Self::Paced } else { Self::Eager }
     }
 }
 
 /// A timeout that doubles each time that it expires.
 #[derive(Clone, Copy, Debug)]
-pub(crate) struct Backoff {
+struct Backoff {
     deadline: u64,
     timeout: u64,
 }
 
 impl Backoff {
-    pub(crate) fn new(now: u64) -> Self {
+    fn new(now: u64) -> Self {
         Self { deadline: now + FIRST_TIMEOUT, timeout: FIRST_TIMEOUT }
     }
 
     /// Whether the timeout has expired. If so, the next one begins.
-    pub(crate) fn is_due(&mut self, now: u64) -> bool {
+    fn is_due(&mut self, now: u64) -> bool {
         let is_due = now >= self.deadline;
         if is_due {
             self.timeout = MAX_TIMEOUT.min(2 * self.timeout);

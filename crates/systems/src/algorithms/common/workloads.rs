@@ -39,11 +39,6 @@ pub(crate) const TRANSACTIONS: Workload = Workload {
     next: transactions,
 };
 
-/// Whether a workload runs only on request. If seeds could choose it, those of earlier releases would give other runs.
-pub fn is_optional(workload: &Workload) -> bool {
-    is_same(workload, &MULTI_KEY) || sends_commands(workload)
-}
-
 /// Whether a workload sends commands of Redis. No model has these, so the lab restates its history.
 pub fn sends_commands(workload: &Workload) -> bool {
     is_same(workload, &EXPIRY) || is_same(workload, &TRANSACTIONS)

@@ -1,8 +1,8 @@
 //! The options and workloads of the file store, and the rest of its [`SystemInfo`].
 
 use super::{invariants, mutants};
-use crate::algorithms::common::{SNAPSHOT_AFTER, TOLERATED_WITH_BLOBS};
-use crate::node::{Allowed, ClientOperation, Draw, Promise, SystemInfo, SystemOption, Workload};
+use crate::algorithms::common::{LARGE_LOG, PIECE, SNAPSHOT_AFTER, TOLERATED_WITH_BLOBS, TRANSFER};
+use crate::node::{Allowed, COLOCATED, ClientOperation, Draw, Promise, SystemInfo, SystemOption, Workload};
 use crate::registry::Entry;
 use causet_checkers::history::Value;
 
@@ -31,7 +31,25 @@ pub(super) static ABOUT: SystemInfo = SystemInfo {
             allowed: Allowed::Number(1, 1 << 26),
             tries: &["8", "64"],
         },
+        SystemOption {
+            name: "tend",
+            summary: "the interval at which a server verifies its next chunk, and the master looks for missing copies",
+            default: "50ms",
+            allowed: Allowed::Time(1, 3_600_000),
+            tries: &[],
+        },
+        SystemOption {
+            name: "append-returns",
+            summary: "the result of an append: nothing, as in the model `kv`, or the new length, as in Redis",
+            default: "nothing",
+            allowed: Allowed::Words(&["nothing", "length"]),
+            tries: &[],
+        },
         SNAPSHOT_AFTER,
+        PIECE,
+        TRANSFER,
+        LARGE_LOG,
+        COLOCATED,
     ],
     workloads: &[
         Workload { id: "appends", summary: "files are read and extended, and now and then replaced", next: appends },

@@ -9,10 +9,6 @@ use super::{Checksum, Chunk, ChunkId, Event, Message, Out, Server, mutants};
 use crate::node::{Field, NodeId, Timer};
 use std::collections::{BTreeMap, BTreeSet};
 
-/// The interval at which a server verifies its next chunk, and compares what it has with what it should have.
-const TEND: u64 = 50_000_000;
-/// Real chunks are large: verifying them must leave time for everything else.
-const TEND_SERVED: u64 = 20 * TEND;
 const TIMER: Timer = Timer::new("tend");
 const PREFIX: &str = "chunk/";
 
@@ -76,7 +72,7 @@ impl Server {
     }
 
     fn tend_later(&self, out: &mut Out<'_>) {
-        out.set_timer(TIMER, if self.setup.is_served() { TEND_SERVED } else { TEND });
+        out.set_timer(TIMER, self.setup.time(&super::ABOUT, "tend"));
     }
 
     /// A client writes a chunk.
@@ -175,14 +171,14 @@ impl Server {
         for chunk in names.chunks().filter(lost) {
             self.tell_master(Message::Has { id: chunk.id, present: false }, out);
         }
-        if self.setup.is_served() {
-            // The master stops counting the copies of a server that it takes for dead.
-            let unlisted =
-                |chunk: &&Chunk| !chunk.servers.contains(&self.setup.me) && self.chunks.stored.contains(&chunk.id);
-            for chunk in names.chunks().filter(unlisted).take(CHUNKS_PER_ROUND) {
-                self.tell_master(Message::Has { id: chunk.id, present: true }, out);
-            }
+
+        // The master stops counting the copies of a server that it takes for dead.
+        let unlisted =
+            |chunk: &&Chunk| !chunk.servers.contains(&self.setup.me) && self.chunks.stored.contains(&chunk.id);
+        for chunk in names.chunks().filter(unlisted).take(CHUNKS_PER_ROUND) {
+            self.tell_master(Message::Has { id: chunk.id, present: true }, out);
         }
+
         for id in names.garbage(&self.chunks.stored, !self.setup.has(&mutants::COLLECTED_EARLY)) {
             self.remove(id, out);
             out.note("collect", fields(id));

@@ -31,7 +31,7 @@ pub struct Client {
     /// Numbers the requests to the master.
     sequence: u64,
     last_chunk: u64,
-    /// In a real process: the servers that have not stored a chunk in time, and none since. Writes don't wait for them.
+    /// The servers that have not stored a chunk in time, and none since. Writes don't wait for them.
     silent: BTreeSet<NodeId>,
     task: Option<Task>,
 }
@@ -43,12 +43,12 @@ struct Task {
     text: Vec<u8>,
     since: u64,
     stage: Stage,
-    large: Option<LargeFile>,
+    progress: Progress,
 }
 
-/// What a client in a real process keeps track of, where a file can have so many chunks that no attempt gets all of them.
+/// What outlasts an attempt, since a file can have so many chunks that no attempt gets all of them.
 #[derive(Default)]
-struct LargeFile {
+struct Progress {
     /// The chunks that arrived before it opened the file again, and the servers that have sent any.
     found: BTreeMap<ChunkId, Vec<u8>>,
     senders: Vec<NodeId>,
@@ -64,7 +64,7 @@ impl Task {
             Stage::Reading { wanted, .. } => length(wanted),
             Stage::Storing(_) => self.text.len() as u64,
         };
-        self.large.as_ref().map_or(0, |large| allowance::for_bytes(bytes) << large.late.min(2))
+        allowance::for_bytes(bytes) << self.progress.late.min(2)
     }
 }
 
@@ -107,10 +107,9 @@ impl Client {
 
     fn invoke(&mut self, function: &str, name: &str, text: Vec<u8>, out: &mut Out<'_>) {
         let stage = Stage::Asking(Request::Read(name.to_owned()));
-        let large = self.setup.is_served().then(LargeFile::default);
         let (function, name) = (function.to_owned(), name.to_owned());
-        self.task =
-            Some(Task { function: function.clone(), name: name.clone(), text, since: out.elapsed(), stage, large });
+        let (since, progress) = (out.elapsed(), Progress::default());
+        self.task = Some(Task { function: function.clone(), name: name.clone(), text, since, stage, progress });
         match &*function {
             "get" | STAT | "append" => self.open(out),
             "put" => self.store(None, Vec::new(), &[], out),
@@ -156,7 +155,7 @@ impl Client {
                 for (at, chunk) in open.enumerate() {
                     // The names may know no copy although a server has one.
                     let holders = if chunk.servers.is_empty() { &servers } else { &chunk.servers };
-                    let senders = task.large.iter().flat_map(|large| &large.senders);
+                    let senders = task.progress.senders.iter();
                     let alive: Vec<NodeId> = senders.copied().filter(|server| holders.contains(server)).collect();
                     let holders = if alive.is_empty() { holders } else { &alive };
                     let Some(server) = out.random().pick(holders).copied() else { continue };
@@ -198,14 +197,15 @@ impl Client {
         }
     }
 
-    /// What a write returns: in a real process, an append returns the new length of the file.
+    /// What a write returns.
     fn written(&self) -> Value {
+        let returns_length = || self.setup.option(&super::ABOUT, "append-returns") == "length";
         match &self.task {
             Some(Task {
                 function,
                 stage: Stage::Asking(Request::Write(Change::File { chunks: Some(chunks), .. })),
                 ..
-            }) if function == "append" && self.setup.is_served() => Value::Int(length(chunks) as i64),
+            }) if function == "append" && returns_length() => Value::Int(length(chunks) as i64),
             _ => Value::Nil,
         }
     }
@@ -217,22 +217,19 @@ impl Client {
         }
         let extended = file.chunks.last().filter(|last| (last.length as usize) < self.size);
         let wanted = if reads { file.chunks.clone() } else { extended.cloned().into_iter().collect() };
-        let large = self.task.as_mut().and_then(|task| task.large.as_mut());
-        let mut found = large.map(|large| std::mem::take(&mut large.found)).unwrap_or_default();
+        let mut found = self.task.as_mut().map(|task| std::mem::take(&mut task.progress.found)).unwrap_or_default();
         found.retain(|id, _| wanted.iter().any(|chunk| chunk.id == *id));
         self.enter(Stage::Reading { file, wanted, found }, out);
         self.read(out);
     }
 
     fn bytes(&mut self, id: ChunkId, from: NodeId, bytes: Option<Vec<u8>>, out: &mut Out<'_>) {
-        let Some(Task { stage: Stage::Reading { wanted, found, .. }, large, .. }) = &mut self.task else { return };
+        let Some(Task { stage: Stage::Reading { wanted, found, .. }, progress, .. }) = &mut self.task else { return };
         if wanted.iter().all(|chunk| chunk.id != id) {
             return;
         }
-        if let Some(large) = large {
-            large.senders.retain(|server| *server != from);
-            large.senders.extend(bytes.is_some().then_some(from));
-        }
+        progress.senders.retain(|server| *server != from);
+        progress.senders.extend(bytes.is_some().then_some(from));
         match bytes {
             Some(bytes) => {
                 if found.insert(id, bytes).is_none() {
@@ -245,9 +242,9 @@ impl Client {
         }
     }
 
-    /// A chunk has travelled. In a real process, the client waits as long as that goes on.
+    /// A chunk has travelled. The client waits as long as that goes on.
     fn progressed(&mut self, out: &mut Out<'_>) {
-        if let Some(task) = self.task.as_mut().filter(|task| task.large.is_some()) {
+        if let Some(task) = &mut self.task {
             task.since = out.elapsed();
             out.set_timer(TIMER, AGAIN + task.allowance());
         }
@@ -264,9 +261,7 @@ impl Client {
         }
         let content = wanted.iter().map(|chunk| &found[&chunk.id][..]).collect::<Vec<_>>().concat();
         if function == "get" {
-            let text = if self.setup.is_served() { text_of(&content) } else { String::from_utf8_lossy(&content) };
-            let text = Value::str(&text);
-            return self.complete(Response::Ok(text), out);
+            return self.complete(Response::Ok(Value::str(&text_of(&content))), out);
         }
         let kept = file.chunks.iter().filter(|chunk| !found.contains_key(&chunk.id)).cloned().collect();
         let base = (!self.setup.has(&mutants::VERSION_IGNORED)).then_some(file.version);
@@ -324,20 +319,20 @@ impl Client {
 
     fn timer(&mut self, out: &mut Out<'_>) {
         let allowance = self.task.as_ref().map_or(0, Task::allowance);
-        let Some(Task { since, stage, large, .. }) = &mut self.task else { return };
-        // A real process may have spent all that time on sending the chunks, and not have read a response yet.
-        let may_be_busy = allowance > 0 && large.as_ref().is_some_and(|large| large.late < 2);
+        let Some(Task { since, stage, progress, .. }) = &mut self.task else { return };
+        // The process may have spent all that time on sending the chunks, and not have read a response yet.
+        let may_be_busy = allowance > 0 && progress.late < 2;
         if out.elapsed() > *since + PATIENCE + allowance && !may_be_busy {
             // The master may still commit the version.
             let commits = matches!(stage, Stage::Asking(Request::Write(_)));
             return self.complete(if commits { Response::Unknown } else { Response::Fail }, out);
         }
-        if let Some(large) = large.as_mut().filter(|_| !matches!(stage, Stage::Asking(_))) {
-            large.late += 1;
+        if !matches!(stage, Stage::Asking(_)) {
+            progress.late += 1;
             // The allowance does not count against its patience with the master, as long as there are few of them.
-            *since += if large.late <= 3 { allowance } else { 0 };
+            *since += if progress.late <= 3 { allowance } else { 0 };
             if let Stage::Reading { found, .. } = stage {
-                large.found = std::mem::take(found);
+                progress.found = std::mem::take(found);
             }
         }
         match stage {
@@ -348,9 +343,7 @@ impl Client {
             Stage::Reading { .. } => self.open(out),
             Stage::Storing(upload) => {
                 let lacks = |server: &&NodeId| upload.new.iter().any(|(chunk, ..)| !chunk.servers.contains(server));
-                if self.setup.is_served() {
-                    self.silent.extend(upload.servers[..upload.asked].iter().filter(lacks));
-                }
+                self.silent.extend(upload.servers[..upload.asked].iter().filter(lacks));
                 upload.asked = (upload.asked + 1).min(upload.servers.len());
                 if !self.commit(fewest(self.copies), out) {
                     self.send(out);
@@ -369,8 +362,7 @@ impl Process for Client {
             NodeInput::Invoke(operation) => {
                 let name = operation.key.as_ref().and_then(Value::as_str).unwrap_or_default();
                 let text = operation.input.as_str().or(operation.input.is_nil().then_some(""));
-                let served = self.setup.is_served();
-                match text.and_then(|text| if served { bytes_of(text) } else { Some(text.as_bytes().into()) }) {
+                match text.and_then(bytes_of) {
                     Some(bytes) => self.invoke(&operation.function, name, bytes.into_owned(), out),
                     None => out.complete(Response::Fail),
                 }
@@ -411,8 +403,8 @@ mod tests {
     }
 
     #[test]
-    fn a_real_client_waits_for_a_silent_server_only_once() {
-        let options = vec![(Setup::HOME.to_owned(), "0".to_owned())];
+    fn a_client_waits_for_a_silent_server_only_once() {
+        let options = vec![("colocated".to_owned(), "on".to_owned())];
         let client = &mut Client::new(&Setup { me: NodeId(3), cluster: Cluster::new(3, 1), mutant: None, options });
         let stored = |client: &mut Client, server: u16| {
             let message = Message::Stored { id: ChunkId(3, client.last_chunk) };

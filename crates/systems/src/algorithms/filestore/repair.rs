@@ -6,10 +6,10 @@
 use super::{Change, Chunk, Message, NAMES, Out, Server};
 use crate::node::NodeId;
 
-/// After this many rounds without a message, the master of a real cluster takes a server for dead. A restart takes less.
+/// After this many rounds without a message, the master takes a server for dead. A restart takes less.
 /// Counting rounds, not time, keeps a pause of the master itself from condemning the others.
 const DEAD_AFTER_ROUNDS: u32 = 10;
-/// A real server deals with this many chunks in a round, so that the copies of a whole disk don't crowd out the heartbeats.
+/// A server deals with this many chunks in a round, so that the copies of a whole disk don't crowd out the heartbeats.
 pub(super) const CHUNKS_PER_ROUND: usize = 64;
 
 impl Server {
@@ -18,14 +18,12 @@ impl Server {
         if self.names.leads().is_none() {
             return self.silent_rounds.clear();
         }
-        // No simulated server stays away, and the runs of released seeds must not change.
-        if self.setup.is_served() {
-            for server in self.setup.cluster.members().filter(|server| *server != self.setup.me) {
-                let rounds = self.silent_rounds.entry(server).or_default();
-                *rounds = rounds.saturating_add(1);
-            }
-            self.forget_dead_copies(out);
+
+        for server in self.setup.cluster.members().filter(|server| *server != self.setup.me) {
+            let rounds = self.silent_rounds.entry(server).or_default();
+            *rounds = rounds.saturating_add(1);
         }
+        self.forget_dead_copies(out);
         self.request_copies(out);
     }
 
@@ -51,12 +49,10 @@ impl Server {
         let live: Vec<NodeId> = self.setup.cluster.members().filter(|server| !self.is_dead(*server)).collect();
         let mut lacking: Vec<&Chunk> =
             self.names.state().chunks().filter(|chunk| chunk.servers.len() < self.copies).collect();
-        if self.setup.is_served() {
-            // A random choice keeps chunks that can't be copied from blocking the others.
-            lacking.retain(|chunk| live.iter().any(|server| !chunk.servers.contains(server)));
-            out.random().shuffle(&mut lacking);
-            lacking.truncate(CHUNKS_PER_ROUND);
-        }
+        // A random choice keeps chunks that can't be copied from blocking the others.
+        lacking.retain(|chunk| live.iter().any(|server| !chunk.servers.contains(server)));
+        out.random().shuffle(&mut lacking);
+        lacking.truncate(CHUNKS_PER_ROUND);
 
         for chunk in lacking {
             let sources = if chunk.servers.is_empty() { &live } else { &chunk.servers };

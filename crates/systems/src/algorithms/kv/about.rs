@@ -2,7 +2,7 @@
 
 use super::{invariants, level, mutants};
 use crate::algorithms::common::TOLERATED_WITH_MEMBERSHIP;
-use crate::node::{Allowed, ClientOperation, Draw, NodeId, SystemInfo, SystemOption, Workload};
+use crate::node::{Allowed, COLOCATED, ClientOperation, Draw, NodeId, SystemInfo, SystemOption, Workload};
 use crate::registry::Entry;
 use causet_checkers::history::Value;
 
@@ -46,6 +46,7 @@ pub(super) static ABOUT: SystemInfo = SystemInfo {
             allowed: Allowed::Number(1, 4096),
             tries: &[],
         },
+        COLOCATED,
     ],
     workloads: &[
         Workload { id: "levels", summary: "gets and puts of the same keys at several levels", next: levels },

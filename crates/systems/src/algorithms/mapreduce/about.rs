@@ -46,6 +46,20 @@ pub(super) static ABOUT: SystemInfo = SystemInfo {
             allowed: Allowed::Words(&["on", "off"]),
             tries: &["off"],
         },
+        SystemOption {
+            name: "patience",
+            summary: "the factor for all intervals and timeouts, which must be longer where tasks share a processor with them",
+            default: "1",
+            allowed: Allowed::Number(1, 1000),
+            tries: &["3"],
+        },
+        SystemOption {
+            name: "task-time",
+            summary: "up to how long a worker pretends to work on a task; one task in 25 takes 60 times as long",
+            default: "5ms",
+            allowed: Allowed::Time(0, 10_000),
+            tries: &["5ms", "0ms"],
+        },
     ],
     workloads: &[
         Workload { id: "passages", summary: "one to four sentences of Lincoln's Gettysburg Address", next: passages },

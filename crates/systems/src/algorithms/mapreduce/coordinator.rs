@@ -15,7 +15,7 @@ const LOST: u64 = 80 * MILLISECOND;
 const ARRIVES: u64 = 40 * MILLISECOND;
 /// A task that runs longer than this gets a backup attempt at an idle worker (§3.6).
 const SLOW: u64 = 30 * MILLISECOND;
-/// The log is rewritten when it has this many records.
+/// The log is rewritten when it has this many records, and twice as many as its jobs need.
 const MOST_RECORDS: usize = 300;
 
 /// The state of a task.
@@ -110,7 +110,7 @@ impl Coordinator {
         self.last_job = self.last_job.max(id);
         self.jobs.retain(|_, job| job.client != client);
         self.pieces.retain(|attempt, _| self.jobs.contains_key(&attempt.job));
-        let splits: Vec<String> = match text.strip_prefix(MARK).filter(|_| self.setup.is_served()) {
+        let splits: Vec<String> = match text.strip_prefix(MARK) {
             Some(lines) => lines.lines().map(|line| format!("{MARK}{line}")).collect(),
             None => words_of(&text).collect::<Vec<_>>().chunks(self.split).map(|words| words.join(" ")).collect(),
         };
@@ -163,13 +163,8 @@ impl Coordinator {
 
     fn log(&mut self, record: Record, out: &mut Out<'_>) {
         self.logged += 1;
-        if self.logged
-            < MOST_RECORDS.max(if self.setup.is_served() {
-                2 * self.jobs.len() * (self.reduces as usize + 1)
-            } else {
-                0
-            })
-        {
+        let needed = self.jobs.len() * (self.reduces as usize + 1);
+        if self.logged < MOST_RECORDS.max(2 * needed) {
             out.persist(vec![record]);
             return;
         }
@@ -313,8 +308,8 @@ impl Coordinator {
             let Some((id, task, backup)) = self.next(worker, now) else { return };
             self.last_attempt += 1;
             let attempt = Attempt { job: id, task, number: self.last_attempt };
-            // A real client may never replace its job by another.
-            let needed = self.jobs.iter().find(|(_, job)| !job.is_done() || !self.setup.is_served());
+            // A client may never replace its job by another.
+            let needed = self.jobs.iter().find(|(_, job)| !job.is_done());
             let oldest = needed.map_or(id, |(oldest, _)| *oldest);
             let Some(job) = self.jobs.get_mut(&id) else { return };
             let message = match task {

@@ -103,9 +103,9 @@ fn words_of(text: &str) -> impl Iterator<Item = String> {
     text.split(|c: char| !c.is_alphabetic()).filter(|word| !word.is_empty()).map(str::to_lowercase)
 }
 
-/// By this factor, all waiting times are longer in a real process, which shares its processor with the tasks.
+/// The factor for all waiting times.
 fn pace(setup: &crate::node::Setup) -> u64 {
-    if setup.is_served() { 10 } else { 1 }
+    setup.number(&ABOUT, "patience")
 }
 
 /// The partition of a word.

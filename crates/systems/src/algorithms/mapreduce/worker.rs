@@ -21,6 +21,9 @@ pub struct Worker {
     setup: Setup,
     partitions: u64,
     combines: bool,
+    task_time: u64,
+    /// The factor for all waiting times.
+    pace: u64,
     incarnation: u64,
     /// The output of map tasks, by partition. It is not durable.
     outputs: BTreeMap<Attempt, Vec<Pairs>>,
@@ -43,6 +46,8 @@ impl Worker {
             setup: setup.clone(),
             partitions: setup.number(&super::ABOUT, "reduces"),
             combines: setup.option(&super::ABOUT, "combiner") == "on",
+            task_time: setup.time(&super::ABOUT, "task-time"),
+            pace: pace(setup),
             incarnation: 0,
             outputs: BTreeMap::new(),
             runs: None,
@@ -57,13 +62,12 @@ impl Worker {
     fn beat(&mut self, out: &mut Out<'_>) {
         let runs = self.runs.as_ref().map(|run| run.attempt);
         out.send(COORDINATOR, Message::Heartbeat { incarnation: self.incarnation, runs });
-        out.set_timer(Timer::new("beat"), BEAT * pace(&self.setup));
+        out.set_timer(Timer::new("beat"), BEAT * self.pace);
     }
 
     /// What the environment has to execute for the present task, if that is one on files.
     fn order(&self) -> Option<Order> {
-        let Run { attempt: Attempt { task, number, .. }, work } =
-            self.runs.as_ref().filter(|_| self.setup.is_served())?;
+        let Run { attempt: Attempt { task, number, .. }, work } = self.runs.as_ref()?;
         match (work, task) {
             (Work::Map { text }, _) => {
                 let line = text.strip_prefix(MARK)?.to_owned();
@@ -93,15 +97,15 @@ impl Worker {
         }
     }
 
-    /// Begins the present task. A simulated one takes some time, and now and then very long.
+    /// Begins the present task.
     fn work(&mut self, out: &mut Out<'_>) {
         if let Some(order) = self.order() {
             return out.load_blob(order.name());
         }
-        if self.setup.is_served() {
+        if self.task_time == 0 {
             return self.done(out);
         }
-        let usual = out.random().between(MILLISECOND, 5 * MILLISECOND);
+        let usual = out.random().between(MILLISECOND, self.task_time);
         let takes = if out.random().below(STRAGGLERS) == 0 { 60 * usual } else { usual };
         out.set_timer(Timer::new("work"), takes);
     }
@@ -154,7 +158,7 @@ impl Worker {
                 out.send(*worker, Message::Fetch { of: *of, by: *attempt });
             }
         }
-        out.set_timer(Timer::new("fetch"), AGAIN * pace(&self.setup));
+        out.set_timer(Timer::new("fetch"), AGAIN * self.pace);
     }
 
     /// Map output is lost: the coordinator has to execute the map task again, and then this one.

@@ -2,10 +2,10 @@
 
 use super::{invariants, mutants};
 use crate::algorithms::common::{
-    APPEND, CLOCK_RATIO, LEADER, MIXED, MOST_UNCOMMITTED, PIECE, SNAPSHOT_AFTER, TOLERATED_WITH_MEMBERSHIP, TRANSFER,
-    reconfigure,
+    APPEND, CLOCK_RATIO, LARGE_LOG, LEADER, MIXED, MOST_UNCOMMITTED, PIECE, SNAPSHOT_AFTER, TOLERATED_WITH_MEMBERSHIP,
+    TRANSFER, reconfigure,
 };
-use crate::node::{Allowed, Promise, SystemInfo, SystemOption};
+use crate::node::{Allowed, COLOCATED, Promise, SystemInfo, SystemOption};
 use crate::registry::Entry;
 
 pub(super) static ABOUT: SystemInfo = SystemInfo {
@@ -41,6 +41,8 @@ pub(super) static ABOUT: SystemInfo = SystemInfo {
         },
         PIECE,
         TRANSFER,
+        LARGE_LOG,
+        COLOCATED,
         SystemOption {
             name: "most-waiting",
             summary: "how many bytes of requests may wait at the leader for a slot",

@@ -183,7 +183,7 @@ impl<S: StateMachine> Server<S> {
         }
     }
 
-    /// A leader that a quorum does not answer any more steps down.
+    /// A leader that a quorum does not answer any more steps down. One that can't learn what was chosen repeats phase 1.
     pub(super) fn check_quorum(&mut self, out: &mut Out<'_, S>) {
         let me = self.me();
         let Role::Leader(leader) = &self.role else { return };
@@ -192,6 +192,14 @@ impl<S: StateMachine> Server<S> {
         if !self.enough(config, answered) {
             return self.step_down(None, out);
         }
+
+        // The acceptor that had removed chosen values is gone, or has lost its snapshot in a crash. New promises have the values.
+        let lacks_values = leader.phase.trimmed.is_some_and(|(trimmed, _)| trimmed >= leader.next);
+        if lacks_values && !leader.peers.values().any(|peer| peer.active && peer.learned >= leader.next) {
+            self.step_down(None, out);
+            return self.campaign(None, out);
+        }
+
         if let Role::Leader(leader) = &mut self.role {
             leader.peers.values_mut().for_each(|peer| peer.active = false);
         }

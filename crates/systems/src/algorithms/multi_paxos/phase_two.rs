@@ -169,8 +169,8 @@ impl<S: StateMachine> Server<S> {
             && trimmed >= next
             && !self.setup.has(&mutants::TRIMMED_AS_EMPTY)
         {
-            let knows = leader.peers.iter().find(|(_, peer)| peer.learned >= next);
-            let from = knows.map_or(by, |(node, _)| *node);
+            let knowing = leader.peers.iter().filter(|(_, peer)| peer.learned >= next);
+            let from = knowing.max_by_key(|(_, peer)| peer.round).map_or(by, |(node, _)| *node);
             self.fetch(from, out);
             return None;
         }
@@ -293,8 +293,10 @@ impl<S: StateMachine> Server<S> {
         let Role::Leader(leader) = &mut self.role else { return };
         let Some(peer) = leader.peers.get_mut(&from).filter(|_| leader.phase.ballot == ballot) else { return };
         peer.active = true;
-        peer.round = peer.round.max(round);
-        peer.learned = peer.learned.max(learned);
+        // A server that has restarted may know less than before.
+        if round >= peer.round {
+            (peer.round, peer.learned) = (round, learned);
+        }
         self.change_goes_on(out);
         self.leave(out);
     }

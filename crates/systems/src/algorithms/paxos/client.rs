@@ -36,10 +36,9 @@ impl Client {
         effects.set_timer(TIMER, timeout);
     }
 
-    /// In a real process, the reply to any attempt of this operation counts: a large value may take longer than each attempt.
+    /// The reply to any attempt of this operation counts: a large value may take longer than each attempt.
     fn awaits(&self, request: u64) -> bool {
-        let attempts = if self.setup.is_served() { self.attempts.into() } else { 1 };
-        self.request.checked_sub(request).is_some_and(|age| age < attempts)
+        self.request.checked_sub(request).is_some_and(|age| age < self.attempts.into())
     }
 }
 

@@ -2,10 +2,10 @@
 
 use super::{invariants, mutants};
 use crate::algorithms::common::{
-    APPEND, CLOCK_RATIO, EXPIRY, LEADER, MIXED, MOST_UNCOMMITTED, MULTI_KEY, PIECE, READS, SNAPSHOT_AFTER,
+    APPEND, CLOCK_RATIO, EXPIRY, LARGE_LOG, LEADER, MIXED, MOST_UNCOMMITTED, MULTI_KEY, PIECE, READS, SNAPSHOT_AFTER,
     TOLERATED_WITH_MEMBERSHIP, TRANSACTIONS, TRANSFER, reconfigure,
 };
-use crate::node::{Allowed, Promise, SystemInfo, SystemOption};
+use crate::node::{Allowed, COLOCATED, Promise, SystemInfo, SystemOption};
 use crate::registry::Entry;
 
 pub(crate) const HEARTBEAT: SystemOption = SystemOption {
@@ -53,6 +53,8 @@ pub(super) static ABOUT: SystemInfo = SystemInfo {
         SNAPSHOT_AFTER,
         PIECE,
         TRANSFER,
+        LARGE_LOG,
+        COLOCATED,
         MOST_UNCOMMITTED,
         HEARTBEAT,
         ELECTION_TIMEOUT,

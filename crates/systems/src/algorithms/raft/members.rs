@@ -74,8 +74,8 @@ impl<S: StateMachine> Server<S> {
             node == self.setup.me || leader.progress.get(&node).is_some_and(|of| of.round > change.round)
         };
         let is_reachable =
-            || change.to.difference(&old).all(|node| answers(*node)) && Quorum::new(change.to.clone()).reached(answers);
-        if self.setup.is_served() && !is_reachable() {
+            change.to.difference(&old).all(|node| answers(*node)) && Quorum::new(change.to.clone()).reached(answers);
+        if !is_reachable {
             return;
         }
         change.learning = false;

@@ -266,9 +266,7 @@ impl<S: StateMachine> Server<S> {
         of.active = true;
         of.round = of.round.max(round);
         self.confirm(out);
-        if self.setup.is_served() {
-            self.go_on_with_change(out);
-        }
+        self.go_on_with_change(out);
     }
 
     /// A follower accepts entries if it has the entry before them: then by induction its log equals the leader's up to

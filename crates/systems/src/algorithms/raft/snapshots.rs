@@ -9,11 +9,9 @@ use crate::node::{LogCheckpoint, NodeId, Quorum};
 use serde::{Deserialize, Serialize};
 use std::collections::VecDeque;
 
-/// A server keeps this many entries before its snapshot, for followers that lag a little.
+/// A server keeps this many entries before its snapshot, for followers that lag a little. A leader keeps more for those that
+/// answer and lag further, or get a snapshot at the moment, up to a size.
 const TRAIL: Index = 16;
-/// A leader keeps up to this many for followers that answer and lag further, or get a snapshot at the moment. A real one
-/// limits their size instead.
-const LONGEST_TRAIL: Index = 10_000;
 
 /// The state after an index.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
@@ -89,8 +87,7 @@ impl<S: StateMachine> Server<S> {
                 }
             }
         }
-        let longest = if self.setup.is_served() { index } else { LONGEST_TRAIL };
-        let wanted = (needed.max(index.saturating_sub(longest)) + 1..=index).rev();
+        let wanted = (needed + 1..=index).rev();
         index - self.options.compaction.trail(wanted.map_while(|index| self.log.get(index)))
     }
 

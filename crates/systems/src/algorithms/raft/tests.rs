@@ -281,8 +281,7 @@ fn another_raft_commits_the_same() {
 
 #[test]
 fn a_real_leader_keeps_a_bounded_log_for_a_follower_that_is_down() {
-    let options =
-        [(Setup::HOME, "0"), ("most-uncommitted", "16777216"), ("most-waiting", "16777216"), ("piece", "262144")];
+    let options = [("most-uncommitted", "16777216"), ("most-waiting", "16777216"), ("piece", "262144")];
     let (mut ours, up) = (Ours::with_options(&options), [0, 1, 2, 3]);
     ours.campaign(0);
     ours.flush(&up);

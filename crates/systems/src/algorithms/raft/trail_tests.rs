@@ -54,7 +54,7 @@ struct Group {
 impl Group {
     /// The laggard has the first piece of a snapshot, and has heard nothing of the 80 MiB that were written since.
     fn in_transfer() -> Self {
-        let options = [(Setup::HOME, "0"), ("most-uncommitted", "16777216"), ("transfer", "paced")];
+        let options = [("most-uncommitted", "16777216"), ("transfer", "paced")];
         let options = Vec::from_iter(options.map(|(name, value)| (name.to_owned(), value.to_owned())));
         let setup = |me| Setup { me: NodeId(me), cluster: Cluster::new(3, 0), mutant: None, options: options.clone() };
         let mut group = Self {

@@ -1,7 +1,7 @@
 //! The options and workloads of Spanner, and the rest of its [`SystemInfo`].
 
 use super::{invariants, mutants};
-use crate::algorithms::common::{PIECE, SNAPSHOT_AFTER};
+use crate::algorithms::common::{LARGE_LOG, PIECE, SNAPSHOT_AFTER, TRANSFER};
 use crate::node::{Allowed, ClientOperation, Draw, Promise, SystemInfo, SystemOption, Workload};
 use crate::registry::Entry;
 use causet_checkers::history::Value;
@@ -29,6 +29,8 @@ pub(super) static ABOUT: SystemInfo = SystemInfo {
         },
         SNAPSHOT_AFTER,
         PIECE,
+        TRANSFER,
+        LARGE_LOG,
     ],
     workloads: &[
         Workload {

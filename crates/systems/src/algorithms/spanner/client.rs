@@ -80,7 +80,7 @@ impl Client {
 
     fn attempt(&mut self, out: &mut Out<'_>) {
         let Some(Current { steps, at, missing, .. }) = &self.current else { return };
-        out.set_timer(RESPONSE, ATTEMPT + allowance_for(steps, &self.setup));
+        out.set_timer(RESPONSE, ATTEMPT + allowance_for(steps));
         for shard in missing {
             let server = self.anybody(out);
             let keys = steps.iter().filter(|step| step.shard(self.shards) == *shard).map(|step| step.key().clone());
@@ -123,7 +123,7 @@ impl Client {
 
     fn pause(&self, out: &mut Out<'_>) {
         // The next attempt sends all values again, so the pause grows with them as the timeout does.
-        let allowance = self.current.as_ref().map_or(0, |current| allowance_for(&current.steps, &self.setup));
+        let allowance = self.current.as_ref().map_or(0, |current| allowance_for(&current.steps));
         let pause = out.random().below(PAUSE + allowance / (ATTEMPT / PAUSE));
         out.cancel_timer(RESPONSE);
         out.set_timer(PAUSED, pause);

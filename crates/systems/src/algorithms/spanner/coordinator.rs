@@ -67,7 +67,7 @@ impl Server {
         let Some(active) = self.replica(tx.home).active.get(&tx) else { return };
         for (shard, part) in self.parts(active) {
             let Some(leader) = self.replica(shard).raft.leader() else { continue };
-            let (now, allowance) = (out.elapsed(), allowance_for(&part.steps, &self.setup));
+            let (now, allowance) = (out.elapsed(), allowance_for(&part.steps));
             let Some(active) = self.replica_mut(tx.home).active.get_mut(&tx) else { return };
             let is_on_its_way =
                 active.asked.get(&shard).is_some_and(|asked| asked.leader == leader && now < asked.until);

@@ -72,7 +72,7 @@ struct Replica {
     active: BTreeMap<Tx, Active>,
     /// Of a leader: the clients of the transactions that it coordinates.
     clients: BTreeMap<Tx, Waiting>,
-    /// Of a leader in a real process: the changes in its log that are not applied yet.
+    /// Of a leader: the changes in its log that are not applied yet.
     proposed: BTreeSet<Subject>,
 }
 
@@ -119,15 +119,15 @@ impl Server {
 
     /// Proposes a command for the log of a shard. If it gets lost, it will be repeated.
     ///
-    /// A leader loses no entry while it leads, so a real one appends nothing that waits in its log already: the copies
-    /// would delay the commit that ends the repetition. A simulated one does, as the runs of released seeds require.
+    /// A leader loses no entry while it leads, so it appends nothing that waits in its log already: the copies
+    /// would delay the commit that ends the repetition.
     fn propose(&mut self, shard: u8, change: Change, out: &mut Out<'_>) {
-        let (is_served, subject) = (self.setup.is_served(), change.subject());
+        let subject = change.subject();
         let Replica { raft, proposed, .. } = self.replica_mut(shard);
         if proposed.contains(&subject) {
             return;
         }
-        if out.nested(shard, |out| raft.submit(change, out)).is_some() && is_served {
+        if out.nested(shard, |out| raft.submit(change, out)).is_some() {
             proposed.insert(subject);
         }
     }
@@ -208,10 +208,7 @@ fn shards(setup: &Setup) -> u8 {
 }
 
 /// How much longer a message with these steps may take before it is repeated.
-fn allowance_for(steps: &[Step], setup: &Setup) -> u64 {
-    if !setup.is_served() {
-        return 0;
-    }
+fn allowance_for(steps: &[Step]) -> u64 {
     allowance::for_bytes(steps.iter().filter_map(Step::edit).map(|edit| edit.size() as u64).sum())
 }
 

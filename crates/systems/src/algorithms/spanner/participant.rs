@@ -86,8 +86,8 @@ impl Server {
     fn vote(&mut self, tx: Tx, shard: u8, out: &mut Out<'_>) {
         let tablet = self.tablet(shard);
         let Some(Prepared { part, at }) = tablet.prepared().get(&tx) else { return };
-        // Only reads need a value. A simulated vote has all of them, since its size affects the run of a released seed.
-        let needed = part.steps.iter().filter(|step| !step.writes() || !self.setup.is_served());
+        // Only reads need a value.
+        let needed = part.steps.iter().filter(|step| !step.writes());
         let lists = tablet.read(needed.map(Step::key), Timestamp::MAX);
         if size_of_lists(&lists) > MAX_READ_BYTES {
             return self.tell(tx.home, Message::Wound { tx }, out);

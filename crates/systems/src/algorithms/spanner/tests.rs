@@ -17,7 +17,7 @@ struct Cost {
 }
 
 fn cost_of_writing(size: usize) -> Cost {
-    let options = [(Setup::HOME, "0"), ("shards", "1"), ("most-uncommitted", "16777216")];
+    let options = [("shards", "1"), ("most-uncommitted", "16777216")];
     let options = options.map(|(name, value)| (name.to_owned(), value.to_owned())).into();
     let mut server = Server::new(&Setup { me: ME, cluster: Cluster::new(1, 1), mutant: None, options });
     let value = Item::of(&causet_checkers::history::Value::str(&"x".repeat(size)));

@@ -18,10 +18,12 @@ mod mutants;
 mod termination;
 
 use super::common::{
-    AUDITS, Balances, BankAudit, BankClient, BankMessage, BankPart, BankRecord, BankReply, BankRequest, BankStep,
-    Books, CHECKPOINT_AFTER, Prepared, TRANSFERS, TransactionId,
+    ATTEMPT_TIMEOUT, AUDITS, Balances, BankAudit, BankClient, BankMessage, BankPart, BankRecord, BankReply,
+    BankRequest, BankStep, Books, CHECKPOINT_AFTER, Prepared, TRANSFERS, TransactionId,
 };
-use crate::node::{Algorithm, Allowed, Effects, NodeId, NodeInput, Process, Promise, Setup, SystemInfo, SystemOption};
+use crate::node::{
+    Algorithm, Allowed, COLOCATED, Effects, NodeId, NodeInput, Process, Promise, Setup, SystemInfo, SystemOption,
+};
 use crate::registry::Entry;
 use coordinator::Round;
 use serde::{Deserialize, Serialize};
@@ -266,7 +268,7 @@ static ABOUT: SystemInfo = SystemInfo {
     },
     paper: "Skeen, Nonblocking Commit Protocols (1981)",
     promises: &[Promise::new("bank", "linearizable")],
-    options: &[ROUND, CHECKPOINT_AFTER],
+    options: &[ROUND, CHECKPOINT_AFTER, COLOCATED, ATTEMPT_TIMEOUT],
     workloads: &[TRANSFERS, AUDITS],
     invariants: BankAudit::<Server>::ALL,
     mutants: mutants::ALL,

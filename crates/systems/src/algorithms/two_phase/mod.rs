@@ -15,10 +15,10 @@ mod mutants;
 mod participant;
 
 use super::common::{
-    AUDITS, Balances, BankAudit, BankClient, BankMessage, BankRecord, BankReply, BankRequest, BankStep, Books,
-    CHECKPOINT_AFTER, Prepared, TOLERATED, TRANSFERS, TransactionId,
+    ATTEMPT_TIMEOUT, AUDITS, Balances, BankAudit, BankClient, BankMessage, BankRecord, BankReply, BankRequest,
+    BankStep, Books, CHECKPOINT_AFTER, Prepared, TOLERATED, TRANSFERS, TransactionId,
 };
-use crate::node::{Algorithm, Effects, NodeId, NodeInput, Process, Promise, Setup, SystemInfo};
+use crate::node::{Algorithm, COLOCATED, Effects, NodeId, NodeInput, Process, Promise, Setup, SystemInfo};
 use crate::registry::Entry;
 use coordinator::Active;
 use serde::{Deserialize, Serialize};
@@ -166,7 +166,7 @@ static ABOUT: SystemInfo = SystemInfo {
             Gray, Notes on Data Base Operating Systems (1978)",
     promises: &[Promise::new("bank", "linearizable")],
     servers: 4,
-    options: &[CHECKPOINT_AFTER],
+    options: &[CHECKPOINT_AFTER, COLOCATED, ATTEMPT_TIMEOUT],
     workloads: &[TRANSFERS, AUDITS],
     invariants: BankAudit::<Server>::ALL,
     mutants: mutants::ALL,

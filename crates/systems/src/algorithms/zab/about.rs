@@ -1,8 +1,10 @@
 //! Zab's options, workloads and the rest of its [`SystemInfo`].
 
 use super::{invariants, mutants};
-use crate::algorithms::common::{APPEND, LEADER, MIXED, MOST_UNCOMMITTED, PIECE, SNAPSHOT_AFTER, TOLERATED, TRANSFER};
-use crate::node::{Allowed, Promise, SystemInfo, SystemOption};
+use crate::algorithms::common::{
+    APPEND, LARGE_LOG, LEADER, MIXED, MOST_UNCOMMITTED, PIECE, SNAPSHOT_AFTER, TOLERATED, TRANSFER,
+};
+use crate::node::{Allowed, COLOCATED, Promise, SystemInfo, SystemOption};
 use crate::registry::Entry;
 
 pub(super) static ABOUT: SystemInfo = SystemInfo {
@@ -29,6 +31,8 @@ pub(super) static ABOUT: SystemInfo = SystemInfo {
         },
         PIECE,
         TRANSFER,
+        LARGE_LOG,
+        COLOCATED,
         MOST_UNCOMMITTED,
     ],
     workloads: &[MIXED, APPEND],

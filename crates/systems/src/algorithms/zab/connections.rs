@@ -283,12 +283,25 @@ impl<S: StateMachine> Server<S> {
 
     /// Sends a packet to a follower.
     pub(super) fn tell_learner(&mut self, to: NodeId, packet: Packet<S>, out: &mut Out<'_, S>) {
+        self.tell_learner_after(Barrier(0), to, packet, out);
+    }
+
+    /// Sends a packet to a follower, when a barrier is durable.
+    pub(super) fn tell_learner_after(&mut self, barrier: Barrier, to: NodeId, packet: Packet<S>, out: &mut Out<'_, S>) {
         if let Phase::Leading(leading) = &mut self.phase
             && let Some(learner) = leading.learners.get_mut(&to)
         {
-            let segment = learner.channel.put(packet, Barrier(0));
-            out.send(to, Message::Segment(segment));
+            let segment = learner.channel.put(packet, barrier);
+            out.send_after(barrier, to, Message::Segment(segment));
         }
+    }
+
+    /// Closes the channel to a follower.
+    fn disconnect(&mut self, follower: NodeId, out: &mut Out<'_, S>) {
+        let Phase::Leading(leading) = &self.phase else { return };
+        let Some(connection) = leading.learners.get(&follower).map(|of| of.channel.connection()) else { return };
+        out.send(follower, Message::Closed { connection });
+        self.closed(follower, connection, out);
     }
 
     /// Sends a packet to all followers that satisfy a condition.
@@ -303,7 +316,8 @@ impl<S: StateMachine> Server<S> {
         match packet {
             Packet::Cepoch { accepted } => self.cepoch(from, accepted, out),
             Packet::NewEpoch { epoch } => self.new_epoch(epoch, out),
-            Packet::AckEpoch { current, last, counts } => self.ack_epoch(from, (current, last), counts, out),
+            Packet::AckEpoch { epoch: Some(epoch), .. } if !self.proposes_epoch(epoch) => self.disconnect(from, out),
+            Packet::AckEpoch { current, last, counts, .. } => self.ack_epoch(from, (current, last), counts, out),
             Packet::Diff => self.receive_from(self.last(), out),
             Packet::Trunc { to } => self.receive_from(to, out),
             Packet::Snap(piece) => self.snap(&piece, out),

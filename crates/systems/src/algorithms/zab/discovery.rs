@@ -17,7 +17,7 @@ impl<S: StateMachine> Server<S> {
         match leading.epoch {
             // The follower would never accept this epoch. It will accept a higher one.
             Some(epoch) if accepted > epoch => self.look("a follower has accepted a later epoch", out),
-            Some(epoch) => self.tell_learner(from, Packet::NewEpoch { epoch }, out),
+            Some(_) => self.propose_epoch(from, out),
             None => {
                 leading.infos.insert(from, accepted);
                 self.choose_epoch(out);
@@ -34,10 +34,26 @@ impl<S: StateMachine> Server<S> {
         let epoch = leading.infos.values().max().map_or(1, |last| last + 1);
         let saved = self.accept(epoch, out);
         out.note("new-epoch", [("epoch", epoch.into())]);
-        if let Phase::Leading(leading) = &mut self.phase {
-            (leading.epoch, leading.saved) = (Some(epoch), saved);
+        let Phase::Leading(leading) = &mut self.phase else { return };
+        (leading.epoch, leading.saved) = (Some(epoch), saved);
+        for follower in Vec::from_iter(leading.learners.keys().copied()) {
+            self.propose_epoch(follower, out);
         }
-        self.tell_learners(|_| true, &Packet::NewEpoch { epoch }, out);
+    }
+
+    /// Sends NEWEPOCH once the leader's own acceptance is durable. Otherwise it could choose the same epoch again after a crash.
+    fn propose_epoch(&mut self, to: NodeId, out: &mut Out<'_, S>) {
+        if let Phase::Leading(leading) = &self.phase
+            && let Some(epoch) = leading.epoch
+        {
+            self.tell_learner_after(leading.saved, to, Packet::NewEpoch { epoch }, out);
+        }
+    }
+
+    /// Whether an ACKEPOCH answers this leadership. Late copies of a follower's segments can open its old channel again, and then
+    /// repeat its answer to an earlier one.
+    pub(super) fn proposes_epoch(&self, epoch: Epoch) -> bool {
+        matches!(&self.phase, Phase::Leading(leading) if leading.epoch == Some(epoch))
     }
 
     /// Accepts an epoch: earlier ones are ignored from now on.
@@ -61,7 +77,7 @@ impl<S: StateMachine> Server<S> {
         if counts {
             self.accept(epoch, out);
         }
-        let packet = Packet::AckEpoch { current: self.current, last: self.last(), counts };
+        let packet = Packet::AckEpoch { current: self.current, last: self.last(), counts, epoch: Some(epoch) };
         self.tell_leader(packet, out);
     }
 

@@ -78,7 +78,14 @@ pub enum Packet<S: StateMachine> {
     NewEpoch { epoch: Epoch },
     /// ACKEPOCH: the follower accepts the epoch, and describes its history. `counts` is false if it had accepted the
     /// epoch before, perhaps from another leader.
-    AckEpoch { current: Epoch, last: Zxid, counts: bool },
+    AckEpoch {
+        current: Epoch,
+        last: Zxid,
+        counts: bool,
+        /// The accepted epoch. It is missing from a server of 0.1.9, while a cluster is upgraded.
+        #[serde(deserialize_with = "if_present")]
+        epoch: Option<Epoch>,
+    },
     /// DIFF: the follower's history is a prefix of the leader's. The rest follows.
     Diff,
     /// TRUNC: the histories agree up to here. The follower removes everything after this, as it was never committed.
@@ -103,6 +110,11 @@ pub enum Packet<S: StateMachine> {
     Commit { counter: Index },
 }
 
+/// Reads the last field of a message, which may end before it.
+fn if_present<'de, D: serde::Deserializer<'de>>(from: D) -> Result<Option<Epoch>, D::Error> {
+    Ok(Option::deserialize(from).unwrap_or(None))
+}
+
 impl<S: StateMachine> ClientMessage for Message<S> {
     type Machine = S;
 
@@ -124,5 +136,22 @@ impl<S: StateMachine> ClientMessage for Message<S> {
             Self::Segment(segment) => segment.packet.as_ref().map_or("ping", Into::into),
             other => other.into(),
         }
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use crate::node::codec;
+
+    #[test]
+    fn the_ack_of_an_epoch_is_read_with_and_without_its_epoch() {
+        let ack = |epoch| Packet::<Kv>::AckEpoch { current: 3, last: Zxid::default(), counts: true, epoch };
+        let decoded = |bytes: &[u8]| codec::decode::<Packet<Kv>>(bytes).unwrap().0;
+        assert_eq!(decoded(&codec::encode(&ack(Some(4)))), ack(Some(4)));
+
+        // `None` is one byte, which 0.1.9 does not send.
+        let bytes = codec::encode(&ack(None));
+        assert_eq!(decoded(&bytes[..bytes.len() - 1]), ack(None));
     }
 }

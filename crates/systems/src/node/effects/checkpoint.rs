@@ -1,17 +1,20 @@
-//! A shorter form of a log, which a real server writes in the background.
+//! A shorter form of a log, which a real server writes in the background, and a simulated disk at once or never.
 //!
 //! Its records are encoded only by the thread that writes them. If the node recovers as well from the records that it replaces,
 //! nothing waits for it; otherwise, all later persists do.
 
-#![cfg_attr(not(feature = "serve"), allow(dead_code, reason = "only real servers write checkpoints"))]
+#![cfg_attr(not(feature = "serve"), allow(dead_code, reason = "only real servers have a database and a second thread"))]
 
-use super::{Barrier, Part};
-use crate::node::codec;
+use super::{Barrier, Effect, Part};
 use crate::node::database::{Commit, Spill};
+use crate::node::{Bytes, Random, codec};
 use serde::Serialize;
 use std::fmt;
-use std::sync::atomic::AtomicUsize;
+use std::sync::atomic::{AtomicUsize, Ordering};
 use std::sync::{Arc, Mutex};
+
+/// The share of the optional checkpoints that a simulated disk never gets, as if their writer were busy or the server crashed first.
+const SKIPPED: f64 = 0.3;
 
 /// Encodes a record as a frame.
 pub type LazyFrame = Box<dyn FnOnce() -> Vec<u8> + Send>;
@@ -72,6 +75,40 @@ impl<R> LogCheckpoint<R> {
 impl<R: Serialize + Send + 'static> LogCheckpoint<R> {
     pub(in crate::node) fn erased(self) -> LogCheckpoint {
         self.map(|record| Box::new(move || codec::encode(&record)) as LazyFrame)
+    }
+}
+
+impl LogCheckpoint {
+    /// Turns it into one of the `effects` of its step, for a simulated disk. That leaves a server with the same logs after a crash
+    /// as a background writer does: the old one or the new one, each with the later records.
+    pub(in crate::node) fn add_as_write(
+        self,
+        effects: &mut Vec<Effect<Bytes, Bytes>>,
+        last_barrier: &mut Barrier,
+        random: &mut Random,
+    ) {
+        if self.urgency == Urgency::Optional && random.chance(SKIPPED) {
+            return;
+        }
+
+        let mut frames: Vec<Bytes> = self.records.into_iter().map(|encode| encode().into()).collect();
+        self.encoded_bytes.store(frames.iter().map(|frame| frame.len()).sum(), Ordering::Relaxed);
+
+        for effect in effects.iter_mut() {
+            if let Effect::Persist { barrier, log, records, replace } = effect
+                && *log == self.log
+                && *barrier > self.after
+            {
+                if !*replace {
+                    frames.append(records);
+                    (*records, *replace) = (frames, true);
+                }
+                return;
+            }
+        }
+
+        last_barrier.0 += 1;
+        effects.push(Effect::Persist { barrier: *last_barrier, log: self.log, records: frames, replace: true });
     }
 }
 

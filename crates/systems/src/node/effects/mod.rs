@@ -328,12 +328,12 @@ impl<'a, M, R> Effects<'a, M, R> {
         self.write(records, true)
     }
 
-    /// Lets a real server replace all that the log has so far, in the background.
+    /// Offers to replace all that the log has so far, in the background.
     pub(crate) fn checkpoint(&mut self, checkpoint: LogCheckpoint<R>) {
         self.checkpoints.push(LogCheckpoint { after: self.last_barrier(), ..checkpoint });
     }
 
-    /// A [`Self::rewrite`] that only a real server performs, and whose records are not encoded within the step.
+    /// A [`Self::rewrite`] whose records are not encoded within the step.
     pub(crate) fn rewrite_in_background(&mut self, checkpoint: LogCheckpoint<R>) -> Barrier {
         self.checkpoint(LogCheckpoint { urgency: Urgency::Awaited, ..checkpoint });
         self.persist(Vec::new())

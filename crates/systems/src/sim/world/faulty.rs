@@ -164,6 +164,7 @@ impl World<'_> {
             let clients: Vec<NodeId> = self.config.cluster.clients().collect();
             self.env.conditions.links_of(&clients, |link| link.duplicate = None);
         }
+        self.keep_local_messages_single();
         if self.has_fifo_links {
             self.keep_links_in_order();
             // Otherwise the first messages of a node that restarts below would overtake those that have waited.

@@ -17,6 +17,16 @@ impl World<'_> {
         }
     }
 
+    /// Takes back the duplication of messages within a process: those between a colocated client and its server.
+    pub(super) fn keep_local_messages_single(&mut self) {
+        for client in self.config.cluster.clients() {
+            if let Some(home) = self.host.home(client) {
+                self.env.conditions.link_mut(client, home).duplicate = None;
+                self.env.conditions.link_mut(home, client).duplicate = None;
+            }
+        }
+    }
+
     /// Discards the messages that servers have sent to a node before its restart.
     pub(super) fn reset_links_to(&mut self, node: NodeId) {
         let cluster = self.config.cluster;

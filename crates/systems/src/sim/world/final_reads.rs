@@ -24,6 +24,28 @@ impl World<'_> {
         !reads.is_empty()
     }
 
+    /// Lets the client that was last successful call the system's last attempt. Returns whether there is one.
+    pub(super) fn make_last_attempt(&mut self) -> bool {
+        let performed = self.host.operations().performed();
+        let finals = performed.iter().filter(|of| self.ending_ns.is_some_and(|ending| of.call_ns >= ending));
+        // One for each server is enough, since a client moves on if its own is unavailable.
+        let attempts = finals.filter(|of| !self.is_last_read(&of.operation)).count();
+        if attempts >= self.config.cluster.servers.into() {
+            return false;
+        }
+
+        let Some(success) = performed.iter().rfind(|of| matches!(of.outcome, Response::Ok(_))) else { return false };
+        let Some(attempt) = (self.env.about.last_attempt)(performed) else { return false };
+        let (client, begin) = (success.client, self.env.now + MILLISECOND);
+        self.env.clients.plan(client, attempt, begin);
+        self.env.queue.push(begin, Happening::Invoke(client));
+        true
+    }
+
+    fn is_last_read(&self, operation: &ClientOperation) -> bool {
+        keys_of(operation).any(|key| (self.env.about.last_read)(key).as_ref() == Some(operation))
+    }
+
     /// When the settling time begins: at the end of the workload, and again with each final read that succeeds.
     pub(super) fn last_progress(&self) -> u64 {
         let mut latest_first = self.host.operations().performed().iter().rev();

@@ -2,7 +2,8 @@
 
 use super::{Balances, BankOrder};
 use crate::node::{
-    ClientOperation, Draw, Effects, MILLISECOND, NodeId, NodeInput, Process, Response, Setup, Timer, Workload,
+    Allowed, ClientOperation, Draw, Effects, MILLISECOND, NodeId, NodeInput, Process, Response, Setup, SystemOption,
+    Timer, Workload,
 };
 use causet_checkers::history::Value;
 use serde::de::DeserializeOwned;
@@ -10,15 +11,22 @@ use serde::{Deserialize, Serialize};
 use std::fmt::{self, Debug, Write};
 use std::marker::PhantomData;
 
-/// After this time without a response, the client sends its request again.
-const ATTEMPT: u64 = 200 * MILLISECOND;
-/// The longest pause after a transaction was aborted. It is random, so that two clients don't collide again.
+/// The option that says when a client sends its request again.
+pub(crate) const ATTEMPT_TIMEOUT: SystemOption = SystemOption {
+    name: "attempt-timeout",
+    summary: "how long a client waits for a response before it sends its request again",
+    default: "200ms",
+    allowed: Allowed::Time(1, 100_000),
+    tries: &["500ms"],
+};
+
+/// The longest pause after a transaction was aborted for the first time. It is random, so that two clients don't collide again.
 const PAUSE: u64 = 40 * MILLISECOND;
 /// After this time, the client gives up the operation.
 const PATIENCE: u64 = 8000 * MILLISECOND;
-/// A real client begins no attempt after an abort later than this, and waits this long for a response: longer than a
-/// coordinator waits for votes. So it can say that a transaction has failed before its caller gives up.
-const SERVED: u64 = 500 * MILLISECOND;
+/// A colocated client begins no attempt after an abort later than this, so it can say that a transaction has failed before its
+/// caller gives up.
+const LAST_ATTEMPT: u64 = 500 * MILLISECOND;
 const TIMER: Timer = Timer::new("attempt");
 
 /// A request. Retries have the same number.
@@ -80,16 +88,18 @@ impl<M: BankMessage, R: Serialize + DeserializeOwned + Clone + Debug + Send + 's
         out.attempt(self.coordinator);
         out.send(self.coordinator, M::request(BankRequest { number: self.number, order }));
         self.open += 1;
-        out.set_timer(TIMER, if self.setup.is_served() { SERVED } else { ATTEMPT });
+        out.set_timer(TIMER, self.setup.time_of(&ATTEMPT_TIMEOUT));
     }
 
     fn aborted(&mut self, out: &mut Effects<'_, M, R>) {
         self.open = self.open.saturating_sub(1);
-        // Attempts hold locks while they wait for a real disk, so the pauses must grow, or no attempt may get through.
-        let spent = if self.setup.is_served() { out.elapsed() - self.since } else { 0 };
-        let pause = out.random().between(PAUSE / 10, spent.clamp(PAUSE, SERVED));
-        // Only the simulator duplicates messages.
-        if self.setup.is_served() && self.open == 0 && spent + pause > SERVED {
+        // Attempts hold locks while they wait for a disk, so the pauses must grow, or no attempt may get through.
+        let spent = out.elapsed() - self.since;
+        let pause = out.random().between(PAUSE / 10, spent.clamp(PAUSE, LAST_ATTEMPT));
+
+        // A network may still deliver a copy of a request, which could commit. Within one process, there are no copies.
+        let is_local = self.setup.home() == Some(self.coordinator);
+        if is_local && self.open == 0 && spent + pause > LAST_ATTEMPT {
             self.order = None;
             out.cancel_timer(TIMER);
             return out.complete(Response::Fail);

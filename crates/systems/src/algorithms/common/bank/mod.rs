@@ -12,6 +12,7 @@ mod ledger;
 
 pub use audit::{BankAudit, BankStep};
 pub use books::{BankRecord, Books};
+pub(crate) use client::ATTEMPT_TIMEOUT;
 pub use client::{AUDITS, BankClient, BankMessage, BankReply, BankRequest, TRANSFERS};
 pub use ledger::{Ledger, Prepared};
 

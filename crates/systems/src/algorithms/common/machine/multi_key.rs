@@ -1,8 +1,7 @@
 //! A [`Kv`] with atomic operations on several keys, and with expiry: the state machine of `raft` and `cache`.
 //!
 //! Servers' logs contain the encoding of `Kv`, which other systems share, so these types stand beside it. Whatever `Kv` can express has the same
-//! bytes and the same `Debug` text here: stored logs contain the bytes, simulated runs depend on their number, and stored
-//! scripts quote the text.
+//! bytes and the same `Debug` text here: stored logs contain the bytes, and stored scripts quote the text.
 
 use super::super::stream::{Decoder, Encoder, Interruption, Streamed};
 use super::joined::{self, JOINED_WRITES};
