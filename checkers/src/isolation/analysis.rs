@@ -85,6 +85,11 @@ impl<'h> IsolationAnalysis<'h> {
         Self { transactions, past, graph, cycles, initial: None, table: None, guesses, with_twins }
     }
 
+    /// Whether all that keeps a level from holding, if it has no anomaly, is an append across the start of the recording.
+    pub(crate) fn only_doubts_early_append(&self) -> bool {
+        self.transactions.only_doubts_early_append
+    }
+
     /// Whether the history satisfies a level.
     pub fn judge(&self, level: &Level, budget: &Budget) -> Verdict {
         if let Some(table) = &self.table {

@@ -8,11 +8,11 @@ use super::cas_register::Op as Plain;
 use super::kv::{Kv, Op};
 use super::{AnyModel, Call, Model, Transitions, Unsupported};
 use crate::budget::Stop;
-use crate::history::{History, Value};
+use crate::history::{History, Status, Value};
 use crate::specification::{self, Refused, call};
 
-/// With fewer appends, the search is fast anyway, and an explanation can show every text.
-const APPENDS: usize = 12;
+/// With fewer appends and pending operations, the search is fast anyway, and an explanation can show every text.
+const CHOICES: usize = 12;
 
 /// Like [`AnyModel::prepare`], with fewer states if the operations are those of such a key.
 pub(crate) fn prepare<'m>(
@@ -52,10 +52,14 @@ enum Change {
 }
 
 impl Prefixes {
-    /// The model for some operations; `None` if they have few appends, a `cas`, or a value that is no text.
+    /// The model for some operations; `None` if they have no append, few choices, a `cas`, or a value that is no text.
     fn of(kv: &Kv, history: &History, indices: &[u32]) -> Option<Self> {
         let append = history.functions().find("append")?;
-        indices.iter().filter(|&&index| history.operation(index).function == append).nth(APPENDS - 1)?;
+        let operations = || indices.iter().map(|&index| history.operation(index));
+        operations().find(|op| op.function == append)?;
+        // Pending puts that nobody has read all have the same effect here, so it does not matter which of them took effect.
+        operations().filter(|op| op.function == append || op.status == Status::Info).nth(CHOICES - 1)?;
+
         let is_text = |value: &Value| value.is_nil() || value.as_str().is_some();
         let mut seen = Vec::new();
         for &index in indices {

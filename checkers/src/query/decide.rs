@@ -176,7 +176,8 @@ impl Prepared<'_> {
             Decide::Strongest => vec![strongest::overall(&self.levels())],
             Decide::Between(stronger, weaker) => return Level::of(self, property).between(stronger, weaker),
         };
-        let since_crossing = |(object, verdict)| Periods { check: self, object, property }.after_crossing(verdict);
+        let since_crossing =
+            |(object, verdict)| Periods { check: self, object, property, needs_pass: true }.after_crossing(verdict);
         self.outcome(property.id, self.objects.iter().zip(verdicts).map(since_crossing).collect())
     }
 

@@ -1,7 +1,7 @@
 //! A period of a recording as a history of its own, whose objects start in an unknown state.
 
 use super::allowed::Allowed;
-use super::{Prepared, Query, younger};
+use super::{Prepared, Query, transactions, younger};
 use crate::budget::Shrink;
 use crate::history::{
     Complete, Completion, Crossing, History, HistoryBuilder, OPEN, Period, Placement, Recording, Status, Value,
@@ -18,6 +18,8 @@ pub(super) struct Periods<'c, 'h> {
     pub(super) check: &'c Prepared<'h>,
     pub(super) object: &'c Object,
     pub(super) property: &'static PropertyEntry,
+    /// Whether a period without a violation must be proven to hold. Beside a gap, that would change no verdict.
+    pub(super) needs_pass: bool,
 }
 
 impl Periods<'_, '_> {
@@ -60,7 +62,9 @@ impl Periods<'_, '_> {
     fn judge_excerpt(&self, excerpt: &History, query: &Query<'_>) -> Option<Verdict> {
         let query = Query { model: Some(self.check.entry.id), options: &self.check.options, ..query.clone() };
         let part = self.check.again(excerpt, &query).ok()?;
-        part.inherit_shapes(self.check);
+        if !self.needs_pass && transactions::is_only_unproven(&part, self.property) {
+            return None;
+        }
         Some(part.brief_verdict(self.property, Allowed::OldStates))
     }
 

@@ -118,11 +118,6 @@ fn concurrent_drain(history: &History, indices: &[u32], drain: u32) -> Option<St
 }
 
 impl Prepared<'_> {
-    /// Lets a part of a history take over what the whole says about the shapes of its reads.
-    pub(super) fn inherit_shapes(&self, whole: &Prepared<'_>) {
-        self.recorded.mismatch.get_or_init(|| mismatch(whole).cloned());
-    }
-
     /// Why no violation is certain, if the reads are not recorded in the way of the writes.
     #[doc(hidden)]
     pub fn mismatched_reads(&self) -> Option<&str> {

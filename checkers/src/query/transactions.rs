@@ -50,14 +50,25 @@ pub(super) fn verdict(check: &Prepared<'_>, property: &PropertyEntry, budget: &B
     }
 }
 
-fn isolation(check: &Prepared<'_>, level: &Level, budget: &Budget) -> Verdict {
-    let analysis = check.transactions.get_or_init(|| {
+/// Whether the isolation engine finds no violation of a property, but leaves the pass to the far slower general search because
+/// an append ran across the start.
+pub(super) fn is_only_unproven(check: &Prepared<'_>, property: &PropertyEntry) -> bool {
+    let Some(level) = level_of(property).filter(|_| check.has_transactions()) else { return false };
+    let Ok(analysis) = analysis(check) else { return false };
+    analysis.only_doubts_early_append() && !matches!(analysis.judge(level, &check.query.budget), Verdict::Violated(_))
+}
+
+fn analysis<'c, 'h>(check: &'c Prepared<'h>) -> &'c Result<IsolationAnalysis<'h>, Unsupported> {
+    check.transactions.get_or_init(|| {
         let given = check.query.options.iter().rfind(|option| option.0 == "initial").map(|option| &option.1);
         let default = check.query.start_is_known.then_some(&Value::Nil);
         let start = given.or(check.history.initial()).or(default);
         IsolationAnalysis::new(check.history, start.filter(|_| !check.history.recording().is_excerpt))
-    });
-    match analysis {
+    })
+}
+
+fn isolation(check: &Prepared<'_>, level: &Level, budget: &Budget) -> Verdict {
+    match analysis(check) {
         Ok(analysis) => analysis.judge(level, budget),
         Err(Unsupported(detail)) => Verdict::Unknown(Cause { kind: CauseKind::Unsupported, detail: detail.clone() }),
     }

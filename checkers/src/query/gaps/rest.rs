@@ -36,7 +36,7 @@ pub(super) fn unexplained(gaps: &Gaps<'_, '_>, key: &Value, first: Explanation) 
     };
 
     let gap = first.gap;
-    let mut rest = Rest::new(gaps, Periods { check, object, property });
+    let mut rest = Rest::new(gaps, Periods { check, object, property, needs_pass: false });
     if let Some(example) = rest.before(None, gap.from).or_else(|| rest.after(gap.until)) {
         return Ok(example);
     }

@@ -1,9 +1,11 @@
 //! Reads the [`Transactions`] of a history, and notes the anomalies that single reads show.
 
+mod starts;
+
 use super::findings::{Finding, Oddity};
 use super::transactions::{Fate, Guess, Key, NONE, Read, Span, Transactions, Version};
 use super::version_ids::VersionIds;
-use crate::history::{Action, History, LIST, NIL, OPEN, Operation, Status, Step, Steps, Value};
+use crate::history::{Action, History, LIST, NIL, Operation, Status, Step, Steps, Value};
 use crate::intern::HASHER;
 use crate::models::Unsupported;
 use crate::order::PackedLists;
@@ -207,63 +209,6 @@ impl<'h> Reading<'h> {
             }
         }
         made.versions.push(version);
-    }
-
-    /// Lets each register of a running system begin with the earliest value that was read before anybody wrote it. A later
-    /// write may repeat that value, and is then a twin of the initial version.
-    ///
-    /// Spans are recorded in batches, so the first such read in the history may be a later one. If that took the start, the blame
-    /// would fall on a read that came before any write was lost.
-    fn find_starts(&mut self) {
-        let first_writers = self.first_writers();
-        let is_open = Vec::from_iter(self.made.keys.iter().map(|key| !key.list && !key.is_known));
-        let mut first_returns = vec![OPEN; is_open.len()];
-        let mut writers = vec![NONE; is_open.len()];
-
-        for transaction in 0..self.made.len() as u32 {
-            let Span { ret, is_sure, .. } = *self.made.span(transaction);
-            if !is_sure || !self.made.is_committed(transaction) {
-                continue;
-            }
-
-            for &Step { key, value, action } in self.steps_of(transaction) {
-                let at = key as usize;
-                if action != Action::Read {
-                    writers[at] = transaction;
-                }
-                if !is_open[at] || writers[at] == transaction || ret >= first_returns[at] {
-                    continue;
-                }
-
-                let Key { initial, is_written, .. } = self.made.keys[at];
-                let first_writer = first_writers.get(&(key, value)).copied();
-                let is_old = match first_writer {
-                    Some(writer) => writer == transaction || self.made.span(writer).call > ret,
-                    None => is_written || !self.is_empty_list(value),
-                };
-                if is_old {
-                    first_returns[at] = ret;
-                    self.starts[at] = value;
-                    self.repeats_start[at] = first_writer.is_some();
-                    self.made.keys[at].is_known = true;
-                    self.made.versions[initial as usize].value = value;
-                }
-            }
-        }
-    }
-
-    /// By key and value: the earliest transaction that writes it.
-    fn first_writers(&self) -> HashMap<(u32, u32), u32, FixedState> {
-        let mut first_writers = HashMap::with_hasher(HASHER);
-        for transaction in 0..self.made.len() as u32 {
-            for step in self.steps_of(transaction).iter().filter(|step| step.action != Action::Read) {
-                let first = first_writers.entry((step.key, step.value)).or_insert(transaction);
-                if self.made.span(transaction).call < self.made.span(*first).call {
-                    *first = transaction;
-                }
-            }
-        }
-        first_writers
     }
 
     fn is_empty_list(&self, value: u32) -> bool {
@@ -490,14 +435,21 @@ fn read_lists(reading: &mut Reading<'_>) {
             .rposition(is_old)
             .map(|at| (at, trunk[..at].iter().all(is_old), reading.made.version(trunk[at]).value))
     }));
+
+    // No dependency says whether a reader may lag behind the start, or an append may precede it.
+    let mut after_early_append = None;
     for read in &lists {
-        // No dependency says whether a reader may lag behind the start, or an append may precede it.
-        if let Some((at, is_prefix, value)) = last_old[read.key as usize]
-            && (read.items.len() <= at || !is_prefix)
-        {
-            reading.assume_initial(read.key, value);
+        match last_old[read.key as usize] {
+            Some((at, _, value)) if read.items.len() <= at => reading.assume_initial(read.key, value),
+            Some((_, false, value)) => after_early_append = after_early_append.or(Some((read.key, value))),
+            _ => {}
         }
     }
+    if let Some((key, value)) = after_early_append {
+        reading.made.only_doubts_early_append = reading.made.unsure.is_none();
+        reading.assume_initial(key, value);
+    }
+
     reading.made.shown = longest.iter().map(|read| read.map_or(NONE, |read| read.reader)).collect();
     let made = &reading.made;
     let aborted: Vec<usize> = (0..longest.len() as u32).map(|key| first_aborted(made, made.trunks.get(key))).collect();
