@@ -54,6 +54,10 @@ impl Facts {
         self.has_summaries.then_some("a summary has replaced several spans, and lacks their times and attributes")
     }
 
+    pub(super) fn doubt_about_sampling(&self) -> Option<&'static str> {
+        (self.max_weight > 1.0).then_some("the traces are sampled, so each of these stands for further ones")
+    }
+
     /// Why the request of some job is not known, if so.
     pub(super) fn doubt_about_jobs(&self) -> Option<&'static str> {
         if self.counts_strays() {

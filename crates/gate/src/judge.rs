@@ -424,7 +424,9 @@ fn threshold(
             unit.show(low)
         ))
     });
-    let doubt = doubt.as_deref().or_else(|| facts.doubt_about_summaries());
+    let doubt_about_sampling =
+        facts.doubt_about_sampling().filter(|_| name.ends_with(".count") || name == "attribute.sum");
+    let doubt = doubt.as_deref().or(doubt_about_sampling).or_else(|| facts.doubt_about_summaries());
     let judged = unless_uncertain((judged, is_certain((low, high))), doubted, (call, leaf), doubt);
 
     let Some(other) = if_mistaken.filter(|other| judged.answer == pass && !is_certain((low, other.max(high)))) else {

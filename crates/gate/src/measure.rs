@@ -85,10 +85,12 @@ pub(super) fn gather(
             Seen::FirstOf(PerTrace::min(&matches, subject).map(Seen::PerTrace).into())
         }
         ("traces.count", _) => {
-            let sampling = Sampling::new(store);
-            let counts =
-                subject.family.roots().iter().map(|root| root.map_or(1, |root| sampling.item_count(root as usize)));
-            Seen::Count(Count { all: store.len(), found: counts.sum(), ..Count::default() })
+            let roots = subject.family.roots();
+            let recorded: Vec<usize> = roots.iter().flatten().map(|root| *root as usize).collect();
+            // Only a sampler drops traces. A summary stands for spans of its own.
+            let weights = Weights::without_summaries(subject);
+            let found = weights.total(&recorded) + roots.len() - recorded.len();
+            Seen::Count(Count { all: store.len(), found, unseen: weights.dropped(&recorded), ..Count::default() })
         }
         ("orphans.rate" | "orphans.count", _) => {
             count(subject.family.orphans(store).map(StoredSpan::index).collect(), 0)
@@ -103,7 +105,7 @@ pub(super) fn gather(
         ("attribute.sum", _) => {
             let mut numbers = attributes::gather(call, limit, subject, names)?;
             // The spans that a sampler has dropped had numbers of their own.
-            numbers.count.unseen += usize::from(subject.counts_gaps() && Sampling::new(store).has_item_counts());
+            numbers.count.unseen += usize::from(subject.counts_gaps() && Sampling::new(store).max_weight() > 1.0);
             Seen::Numbers(numbers)
         }
         _ if name.starts_with("attribute.") => Seen::Numbers(attributes::gather(call, limit, subject, names)?),

@@ -140,7 +140,7 @@ fn rate<'a>(
         let weight = weights.in_rate(root);
         rate.has_any = true;
         if is_selected.is_some() {
-            rate.count.all += 1;
+            rate.count.all += weights.count(root) as usize;
             rate.all += weight;
         }
         if root.is_undecided() && has_failed.is_none() {

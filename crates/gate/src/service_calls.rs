@@ -73,12 +73,18 @@ impl CallMetric<'_> {
         let name = &*self.limit.metric;
         if name == "calls.count" {
             let count = self.weights.count(&calls.certain, calls.certain.len(), self.unseen);
-            Seen::Count(Count { optional: self.weights.total(&calls.optional), ..count })
+            Seen::Count(self.with_optional(count, &calls.optional))
         } else if name.starts_with("latency.") {
             Seen::Numbers(self.latency(calls))
         } else {
             self.errors(calls, undecided)
         }
+    }
+
+    /// Adds spans that may be calls of their own.
+    fn with_optional(&self, count: Count, spans: &[usize]) -> Count {
+        let unseen = count.unseen.saturating_add(self.weights.dropped(spans));
+        Count { optional: self.weights.total(spans), unseen, ..count }
     }
 
     fn latency(&self, calls: &Calls) -> Numbers {
@@ -137,10 +143,10 @@ impl CallMetric<'_> {
         if self.limit.metric != "errors.rate" {
             let count = self.weights.count(&failures, calls.certain.len(), unseen + self.weights.total(&unsure));
             let optional = Vec::from_iter(calls.optional.iter().copied().filter(has_failed));
-            return Seen::Count(Count { optional: self.weights.total(&optional), ..count });
+            return Seen::Count(self.with_optional(count, &optional));
         }
 
-        let count = Count::of(store, &failures, calls.certain.len(), unseen);
+        let count = Count::of(store, &failures, self.weights.total(&calls.certain), unseen);
         let mut rate = Rate { count, has_any: !calls.certain.is_empty(), ..Rate::default() };
         let serving = serving_trees(subject);
         for (spans, is_certain) in [(&calls.certain, true), (&calls.optional, false)] {

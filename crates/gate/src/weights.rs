@@ -8,48 +8,59 @@ use super::replaced::answer_of_all;
 use super::subject::Observed;
 use super::tally::{Count, Examples, Numbers};
 use causet_checkers::order::Sort;
-use causet_traces::calls::{Sampling, Summaries};
+use causet_traces::calls::{SpanWeights, Summaries};
 use causet_traces::conditions::Condition;
-use causet_traces::store::SpanStore;
+use causet_traces::store::{SpanStore, StoredSpan};
 
 /// The weights of the spans that meet one condition.
 pub(super) struct Weights<'a> {
     store: &'a SpanStore,
-    condition: &'a Condition,
     summaries: &'a Summaries,
-    sampling: Sampling,
+    of_spans: SpanWeights,
+    counts_gaps: bool,
 }
 
 impl<'a> Weights<'a> {
-    pub(super) fn new(condition: &'a Condition, subject: &Observed<'a>) -> Self {
-        Self { store: subject.store, condition, summaries: subject.summaries(), sampling: Sampling::new(subject.store) }
+    pub(super) fn new(condition: &Condition, subject: &Observed<'a>) -> Self {
+        Self::expanding(subject, |summary| answer_of_all(condition, summary) == Some(true))
     }
 
-    /// For how many spans of its request a matching span certainly stands.
-    fn in_request(&self, span: usize) -> usize {
-        match self.summaries.of(span) {
-            Some(summary) if answer_of_all(self.condition, self.store.span(span)) == Some(true) => summary.count,
-            _ => 1,
-        }
+    pub(super) fn without_summaries(subject: &Observed<'a>) -> Self {
+        Self::expanding(subject, |_| false)
+    }
+
+    fn expanding(subject: &Observed<'a>, has_all_of: impl Fn(StoredSpan<'_>) -> bool) -> Self {
+        let (store, of_spans) = (subject.store, SpanWeights::of_selection(subject.store, has_all_of));
+        Self { store, summaries: subject.summaries(), of_spans, counts_gaps: subject.counts_gaps() }
     }
 
     /// The weight of a span in a rate.
     pub(super) fn of(&self, span: usize) -> f64 {
-        self.sampling.weight(self.store.span(span)) * self.in_request(span) as f64
+        self.of_spans.in_rate(self.store.span(span))
     }
 
     /// For how many spans these count.
     pub(super) fn total(&self, spans: &[usize]) -> usize {
-        let counts = spans.iter().map(|span| self.in_request(*span).saturating_mul(self.sampling.item_count(*span)));
-        counts.fold(0, usize::saturating_add)
+        spans.iter().map(|span| self.of_spans.count(self.store.span(*span)) as usize).sum()
+    }
+
+    /// About how many spans like these a sampler has dropped, beyond their `total`. Its probability gives only an estimate.
+    pub(super) fn dropped(&self, spans: &[usize]) -> usize {
+        if !self.counts_gaps {
+            return 0;
+        }
+        let estimate: f64 = spans.iter().map(|span| self.of(*span)).sum();
+        (estimate.ceil() as usize).saturating_sub(self.total(spans))
     }
 
     /// The count of the spans that were found among `all` recorded ones.
     pub(super) fn count(&self, found: &[usize], all: usize, mut unseen: usize) -> Count {
-        if self.sampling.has_item_counts() {
-            unseen = unseen.saturating_mul(self.sampling.max_weight() as usize);
+        let sampling = self.of_spans.sampling();
+        if sampling.has_item_counts() || self.counts_gaps {
+            unseen = unseen.saturating_mul(sampling.max_weight().ceil().max(1.0) as usize);
         }
-        let total = self.total(found);
+
+        let (total, unseen) = (self.total(found), unseen.saturating_add(self.dropped(found)));
         Count { found: total, ..Count::of(self.store, found, all.saturating_add(total - found.len()), unseen) }
     }
 
@@ -59,7 +70,8 @@ impl<'a> Weights<'a> {
         let mut longest = Vec::new();
         for &span in spans {
             let Some(summary) = self.summaries.of(span) else { continue };
-            let (count, weight) = (self.in_request(span), self.sampling.weight(self.store.span(span)));
+            let count = self.of_spans.summarized(self.store.span(span));
+            let weight = self.of_spans.sampling().weight(self.store.span(span));
             for part in summary.durations(count, limit.metric == "latency.mean") {
                 let weight = weight * part.spans as f64;
                 numbers.least.push((part.least, weight));

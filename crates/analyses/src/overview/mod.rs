@@ -100,9 +100,13 @@ pub fn mergeable_overview(store: &SpanStore, graph: &CausalOutline, asked: Asked
 fn summary<'a>(store: &SpanStore, spans: impl Iterator<Item = StoredSpan<'a>>) -> Summary {
     let (mut resources, mut traces) = (vec![false; store.resources().len()], vec![false; store.traces().len()]);
     let mut summary = Summary { start_ns: u64::MAX, ..Summary::default() };
+    let weights = SpanWeights::new(store);
     for span in spans {
+        let (errors, unrecorded) = (u64::from(span.has_failed()), weights.count(span) - 1);
         summary.spans += 1;
-        summary.errors += u64::from(span.has_failed());
+        summary.errors += errors;
+        summary.unrecorded_spans += unrecorded;
+        summary.unrecorded_errors += errors * unrecorded;
         resources[span.resource_id().index()] = true;
         traces[span.trace()] = true;
         // Unset times are not part of the time range.

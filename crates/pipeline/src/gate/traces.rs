@@ -149,7 +149,9 @@ impl Run<'_> {
                 None => survey.move_totals_to(&mut self.report.analysis),
             }
             self.report.add_repairs(repairs);
-            observations.incomplete.describe().into_iter().for_each(|message| self.note_incomplete("traces", message));
+            for message in observations.incomplete.describe().into_iter().chain(self.report.unknown_weights()) {
+                self.note_incomplete("traces", message);
+            }
         }
         self.unchecked_operations(carriers);
         self.operations(data);

@@ -3,7 +3,7 @@
 use causet_report::outcome::Completeness;
 use causet_report::outcome::Repair;
 use causet_traces::calls::waiting::is_leaked;
-use causet_traces::calls::{Family, Sampling};
+use causet_traces::calls::{Family, Sampling, SpanWeights};
 use causet_traces::store::SpanStore;
 use causet_traces::store::repair::{Defect, Repaired};
 
@@ -17,6 +17,10 @@ pub(crate) fn repairs_of(repaired: &Repaired<'_>) -> Vec<Repair> {
         (
             ("negative-duration", "the end is before the start; kept without a duration"),
             count(&|span| (1..span.start()).contains(&span.end())),
+        ),
+        (
+            (Completeness::UNKNOWN_WEIGHT, "`itemCount` or the `span_count` of a summary is no number from 1 on"),
+            SpanWeights::unreadable(&repaired.store),
         ),
         if sampling.max_weight() > 1.0 {
             let summary = if sampling.has_item_counts() {

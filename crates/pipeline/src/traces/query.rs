@@ -275,7 +275,7 @@ impl<'a> QueryTally<'a> {
 
         let among_selected = selected.iter().filter_map(|span| summaries.of(*span as usize));
         self.replaced += among_selected.map(|summary| summary.count - 1).sum::<usize>();
-        SpanWeights::with_single_summaries(store)
+        SpanWeights::of_selection(store, |_| false)
     }
 
     /// Whether the query reads more of a span than its names, kind, outcome and times.
@@ -393,7 +393,9 @@ impl Undecided {
             }
             Some(reason) => reason,
             None => {
-                "have no end, no duration, dropped attributes or those of another version of the conventions".to_owned()
+                let lack =
+                    "have no end, no duration, dropped attributes or those of another version of the conventions";
+                format!("{lack}, or summarize spans that differ")
             }
         };
         let text = format!("{} of the spans may match, but {reason}", self.count);

@@ -391,8 +391,9 @@ fn counts(out: &mut String, report: &Report) {
         let number = findings.filter(|finding| report.excuse(&finding.fingerprint).is_none()).count();
         tiles.push((number as u64, format!("{severity} finding*"), severity.id()));
     }
-    if let Some(Summary { spans, traces, services, errors, .. }) = report.analysis.summary {
-        tiles.push((errors, format!("failed span* ({})", share(errors, spans)), "error"));
+    if let Some(summary @ Summary { spans, traces, services, .. }) = report.analysis.summary {
+        let errors = summary.errors + summary.unrecorded_errors;
+        tiles.push((errors, format!("failed span* ({})", share(errors, spans + summary.unrecorded_spans)), "error"));
         tiles.extend(
             [(spans, "span*"), (traces, "trace*"), (services, "service*")].map(|(n, of)| (n, of.to_owned(), "")),
         );

@@ -75,7 +75,11 @@ fn head(out: &mut String, report: &Report, summary: &Summary, look: &Look) {
 }
 
 pub(super) fn totals(out: &mut String, report: &Report, summary: &Summary) {
-    let failed = format!("{} ({}) failed", count(summary.errors), share(summary.errors, summary.spans));
+    let (errors, spans) = (summary.errors + summary.unrecorded_errors, summary.spans + summary.unrecorded_spans);
+    let mut failed = format!("{} ({}) failed", count(errors), share(errors, spans));
+    if spans > summary.spans {
+        failed = format!("which stand for {} spans; {failed}", count(spans));
+    }
     let outcomes = match report.analysis.tables.as_ref().and_then(|tables| tables.undecided_spans) {
         None => failed,
         Some(undecided) if undecided == summary.spans => "all outcomes undecided".to_owned(),

@@ -1,6 +1,7 @@
 //! The results of an analysis of traces: totals, tables, the causal order, findings and root causes.
 
 use super::change::{Distinction, Timeline, TraceGroup};
+use super::input::is_zero;
 use super::waterfall::PathStep;
 use super::{
     Changes, Comparison, Confidence, Coverage, Evidence, Finding, Incident, Judge, RootCause, ServerAccount,
@@ -188,6 +189,12 @@ pub struct Summary {
     pub operations: u64,
     /// Number of spans that failed.
     pub errors: u64,
+    /// Number of further spans that summaries and item counts stand for.
+    #[serde(default, skip_serializing_if = "is_zero")]
+    pub unrecorded_spans: u64,
+    /// Number of those that failed.
+    #[serde(default, skip_serializing_if = "is_zero")]
+    pub unrecorded_errors: u64,
     /// The earliest recorded time, in nanoseconds since the Unix epoch.
     pub start_ns: u64,
     /// The latest recorded time.

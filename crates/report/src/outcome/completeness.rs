@@ -1,6 +1,7 @@
 //! Whether the traces of a report are all that there were.
 
 use super::{Answer, Changes, Gap, InputAccount, RemarkKind, Report, Unknown};
+use crate::units::counted;
 
 /// How much of the traces is there, the most first. What depends on the rest is unknown.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, PartialOrd, Ord)]
@@ -18,6 +19,8 @@ pub enum Completeness {
 impl Completeness {
     /// The id of the repair that accounts for sampled spans.
     pub const SAMPLING: &str = "sampling";
+    /// The id of the repair that accounts for spans that stand for an unknown number of others.
+    pub const UNKNOWN_WEIGHT: &str = "unknown-weight";
 
     /// Why traces may be absent, if they may.
     pub fn lack(self) -> Option<&'static str> {
@@ -34,7 +37,7 @@ impl Report {
     pub fn completeness(&self) -> Completeness {
         let lacks_spans =
             |input: &InputAccount| (input.spans > 0 || input.operations == 0) && !input.skipped.is_empty();
-        if self.inputs.iter().any(lacks_spans) {
+        if self.inputs.iter().any(lacks_spans) || self.unknown_weights().is_some() {
             Completeness::Partial
         } else if self.repairs.iter().any(|repair| repair.id == Completeness::SAMPLING) {
             Completeness::Sampled
@@ -91,6 +94,14 @@ impl Report {
     }
 
     fn losses(&self) -> impl Iterator<Item = Gap> {
-        self.inputs.iter().filter_map(|input| Some(Gap::new(Answer::Unknown, &input.path, input.lost()?)))
+        let unread = self.inputs.iter().filter_map(|input| Some(Gap::new(Answer::Unknown, &input.path, input.lost()?)));
+        unread.chain(self.unknown_weights().map(|message| Gap::new(Answer::Unknown, "traces", message)))
+    }
+
+    /// The message about spans that stand for an unknown number of others, if there are any.
+    #[doc(hidden)]
+    pub fn unknown_weights(&self) -> Option<String> {
+        let repair = self.repairs.iter().find(|repair| repair.id == Completeness::UNKNOWN_WEIGHT)?;
+        Some(format!("in {}, {}, so any number of spans may be missing", counted(repair.spans, "span"), repair.summary))
     }
 }

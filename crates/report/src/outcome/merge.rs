@@ -140,6 +140,8 @@ impl Summary {
             services: self.services.max(other.services),
             operations: self.operations + other.operations,
             errors: self.errors + other.errors,
+            unrecorded_spans: self.unrecorded_spans + other.unrecorded_spans,
+            unrecorded_errors: self.unrecorded_errors + other.unrecorded_errors,
             start_ns: self.start_ns.min(other.start_ns),
             end_ns: self.end_ns.max(other.end_ns),
             timed: self.timed || other.timed,
@@ -186,7 +188,8 @@ mod tests {
         report.cause = (below(3) == 0).then(|| Unknown::new(["timeout", "memory"][below(2) as usize], ""));
         let (start_ns, timed) = (below(9), below(2) > 0);
         let [spans, traces, services, operations, errors] = [(); 5].map(|()| 1 + below(3));
-        let some = Summary { spans, traces, services, operations, errors, start_ns, end_ns: start_ns + 1, timed };
+        let counts = Summary { spans, traces, services, operations, errors, ..Summary::default() };
+        let some = Summary { start_ns, end_ns: start_ns + 1, timed, ..counts };
         report.analysis.summary = [None, Some(Summary::default()), Some(some)][below(3) as usize];
         if report.analysis.summary.is_none() {
             report.analysis.findings.clear();

@@ -78,6 +78,11 @@ impl Summaries {
         Self(summaries)
     }
 
+    /// The attributes in which the summaries of a store state their counts.
+    pub(super) fn count_keys(store: &SpanStore) -> impl Iterator<Item = Sym> {
+        SummaryKeys::all(store).into_iter().map(|keys| keys.count)
+    }
+
     pub fn is_empty(&self) -> bool {
         self.0.is_empty()
     }
@@ -126,7 +131,7 @@ impl SummaryKeys {
 
     fn read(&self, span: StoredSpan<'_>) -> Option<Summary> {
         let number = |key: Option<Sym>| whole_number(span, key?);
-        let count = number(Some(self.count)).filter(|count| *count > 1)?;
+        let count = whole_number(span, self.count).filter(|count| *count > 1)?;
         let longest_ns = number(self.longest);
         Some(Summary {
             count: count.min(u32::MAX.into()) as usize,

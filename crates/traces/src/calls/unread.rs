@@ -4,7 +4,7 @@
 //! its values decide: a column of words such as `eu-west` can't hold a parent or a duration, whatever it is called.
 
 use super::failure::{STATED_UNIT_KEY, UNREAD_KEY};
-use crate::store::{Any, SpanStore, StoredSpan, Sym};
+use crate::store::{Any, SpanKind, SpanStore, StoredSpan, Sym};
 use foldhash::HashMap;
 use serde::{Deserialize, Serialize};
 use std::collections::BTreeMap;
@@ -26,8 +26,6 @@ pub struct UnreadFields(BTreeMap<String, FieldContent>);
 
 /// An id of 64 random bits almost never has fewer hexadecimal digits.
 const ID_DIGITS: usize = 12;
-/// The values by which a table can state the kind of a span.
-const KINDS: [&str; 7] = ["server", "client", "producer", "consumer", "internal", "entry", "exit"];
 
 impl UnreadFields {
     /// O(spans) if a reader has left fields unread, and otherwise O(1).
@@ -156,7 +154,7 @@ impl TextContent {
                 content.longest_hexadecimal = content.longest_hexadecimal.max(digits.len());
             }
 
-            content.has_measure |= word.contains(|c: char| c.is_ascii_digit()) || KINDS.contains(&word);
+            content.has_measure |= word.contains(|c: char| c.is_ascii_digit()) || SpanKind::of_word(word).is_some();
         }
         content
     }

@@ -3,18 +3,20 @@
 //! An item count and a summary state how many spans there were, so they weight counts. A sampler's probability only gives an
 //! estimate, so it weights rates and percentiles alone.
 
+use super::summaries::whole_number;
 use super::{Sampling, Summaries};
 use crate::statistics::{quantiles, weighted_quantile};
-use crate::store::{SpanStore, StoredSpan};
+use crate::store::{Any, SpanStore, StoredSpan};
 use causet_checkers::order::Sort;
+use foldhash::HashSet;
 
 /// The weights of the spans of a store.
 #[doc(hidden)]
 pub struct SpanWeights {
     sampling: Sampling,
     summaries: Summaries,
-    /// Whether a summary counts for all its spans, or only for the one whose attributes it has.
-    expands_summaries: bool,
+    /// The summaries that only count for the span whose attributes they have.
+    single: HashSet<usize>,
     /// Whether each span stands for itself alone, which is the usual case.
     are_all_one: bool,
 }
@@ -22,14 +24,26 @@ pub struct SpanWeights {
 impl SpanWeights {
     /// O(keys), or O(spans) if a span has a weight.
     pub fn new(store: &SpanStore) -> Self {
-        let (sampling, summaries) = (Sampling::new(store), Summaries::new(store));
-        let are_all_one = summaries.is_empty() && sampling.max_weight() <= 1.0;
-        Self { sampling, summaries, expands_summaries: true, are_all_one }
+        Self::of_selection(store, |_| true)
     }
 
-    /// For selections by attributes, of which a summary has only those of one span. It counts once, with the mean duration.
-    pub fn with_single_summaries(store: &SpanStore) -> Self {
-        Self { expands_summaries: false, ..Self::new(store) }
+    /// A summary has the attributes of only one of its spans. Unless a selection `has_all_of` them, it counts once, with the
+    /// mean duration.
+    pub fn of_selection(store: &SpanStore, has_all_of: impl Fn(StoredSpan<'_>) -> bool) -> Self {
+        let (sampling, summaries) = (Sampling::new(store), Summaries::new(store));
+        let single = summaries.all().map(|(span, _)| span).filter(|span| !has_all_of(store.span(*span))).collect();
+        let are_all_one = summaries.is_empty() && sampling.max_weight() <= 1.0;
+        Self { sampling, summaries, single, are_all_one }
+    }
+
+    /// The number of spans that state a count, but no number from 1 on. Nobody knows for how many spans they stand.
+    pub fn unreadable(store: &SpanStore) -> usize {
+        let mut unreadable = 0;
+        for key in Summaries::count_keys(store).chain(store.key(Sampling::ITEM_COUNT_KEY)) {
+            let stating = store.iter().filter(|span| span.attribute(key).is_some_and(|value| value != Any::Empty));
+            unreadable += stating.filter(|span| whole_number(*span, key).is_none_or(|count| count == 0)).count();
+        }
+        unreadable
     }
 
     pub fn are_all_one(&self) -> bool {
@@ -93,9 +107,10 @@ impl SpanWeights {
         ascending.map(|q| weighted_quantile(&weighted, q).unwrap_or(0))
     }
 
-    fn summarized(&self, span: StoredSpan<'_>) -> usize {
+    /// For how many spans of its own request a span stands.
+    pub fn summarized(&self, span: StoredSpan<'_>) -> usize {
         match self.summaries.of(span.index()) {
-            Some(summary) if self.expands_summaries => summary.count,
+            Some(summary) if !self.single.contains(&span.index()) => summary.count,
             _ => 1,
         }
     }

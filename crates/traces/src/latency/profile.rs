@@ -1,7 +1,7 @@
 //! The critical paths of all traces together: how long they stay in each operation, by call path.
 
 use super::critical_path::PathSearch;
-use crate::calls::{Family, Gap, Operation, Stretch};
+use crate::calls::{Family, Gap, Operation, Sampling, Stretch};
 use crate::store::{FlameStacks, Flames, SpanStore};
 use causet_checkers::order::Sort;
 use foldhash::{HashMap, HashMapExt};
@@ -11,7 +11,7 @@ const DEEPEST: u32 = 256;
 const NONE: u32 = u32::MAX;
 
 /// The time that critical paths spend in each operation, as a tree of calls. Each trace contributes the path of its longest
-/// root span, without the time in which it waits for work to arrive. A background stream has none.
+/// root span, as often as its item count says, without the time in which it waits for work to arrive. A background stream has none.
 pub struct CriticalPaths {
     /// Parents before their children.
     nodes: Vec<Node>,
@@ -56,7 +56,9 @@ impl CriticalPaths {
         let (account, gaps) = (family.account(store), family.gaps(store));
         let activity = |span: usize, gap| Activity { operation: table.operation(store.span(span)), gap };
 
+        let sampling = Sampling::new(store);
         for root in family.awaited_requests(store) {
+            let requests = sampling.item_count(root.index()) as u64;
             for segment in search.path(store, family, root.index()) {
                 if account.is_idle(store.span(segment.span)) {
                     continue;
@@ -79,7 +81,7 @@ impl CriticalPaths {
                 for stretch @ Stretch { owner, gap, .. } in gaps.divide(segment.span, [segment.from, segment.to]) {
                     let node = if gap.is_some() { paths.child(&mut known, node, activity(owner, gap)) } else { node };
                     let ns = &mut paths.nodes[node as usize].ns;
-                    *ns = ns.saturating_add(stretch.ns());
+                    *ns = ns.saturating_add(stretch.ns().saturating_mul(requests));
                 }
             }
         }

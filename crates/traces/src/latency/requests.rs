@@ -1,7 +1,7 @@
 //! Which kinds of requests take most time in all, and what they wait for.
 
 use super::profile::{Activity, CriticalPaths};
-use crate::calls::{Family, Gap};
+use crate::calls::{Family, Gap, Sampling};
 use crate::outcome::{RequestCost, RequestWait};
 use crate::statistics::{collected, grouped};
 use crate::store::SpanStore;
@@ -21,8 +21,9 @@ pub fn costliest_requests(store: &SpanStore, family: &Family) -> Vec<RequestCost
 pub(super) fn request_costs(store: &SpanStore, family: &Family, paths: &CriticalPaths) -> Vec<RequestCost> {
     let table = family.table(store);
     let mut counts = vec![0_u64; table.operations().len()];
+    let sampling = Sampling::new(store);
     for root in family.awaited_requests(store) {
-        counts[table.operation(root) as usize] += 1;
+        counts[table.operation(root) as usize] += sampling.item_count(root.index()) as u64;
     }
     let all_requests: u64 = counts.iter().sum();
 

@@ -112,6 +112,16 @@ words! { SpanKind:
     Consumer = "consumer",
 }
 
+impl SpanKind {
+    /// The kind that a word in a table names, in any case. SkyWalking has words of its own.
+    #[doc(hidden)]
+    pub fn of_word(word: &str) -> Option<Self> {
+        let of_skywalking = [("local", Self::Internal), ("entry", Self::Server), ("exit", Self::Client)];
+        let mut names = Self::ALL.into_iter().map(|kind| (kind.id(), kind)).chain(of_skywalking);
+        names.find(|(name, _)| name.eq_ignore_ascii_case(word)).map(|(_, kind)| kind)
+    }
+}
+
 /// A span's status code.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
 pub enum StatusCode {

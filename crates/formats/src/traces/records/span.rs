@@ -12,6 +12,7 @@ use super::vendors;
 use crate::calls::undecided::CONTRADICTION_KEY;
 use crate::conditions::is_similar;
 use crate::options::spans::SpanMapping;
+use crate::store::SpanKind;
 use crate::stream::at::At;
 use crate::syntax::cell::Cell;
 use crate::syntax::json::{KeyValue, List, Scalar, Text};
@@ -419,8 +420,10 @@ fn kind(found: &Found<'_>, kind: &Value) -> Option<usize> {
         return Some(number).filter(|number| *number < KINDS.len());
     }
     let word = kind.as_str()?.rsplit(['_', '.']).next()?.trim();
-    let position = |names: &[&str]| names.iter().position(|name| name.eq_ignore_ascii_case(word));
-    position(&KINDS).or_else(|| position(&["unspecified", "local", "entry", "exit"]))
+    if word.is_empty() {
+        return Some(SpanKind::Unspecified as usize);
+    }
+    SpanKind::of_word(word).map(|kind| kind as usize)
 }
 
 /// Whether a record has the field at a path, or the field in which the path begins.

@@ -205,8 +205,10 @@ fn azure(record: &Value) -> Option<Value> {
     {
         attributes.set(key, get(record, &[name]));
     }
-    if let Some(count) = any(record, &["itemCount"]).and_then(magnitude).filter(|count| *count > 1.0) {
-        attributes.set(causet_traces::calls::Sampling::ITEM_COUNT_KEY, Value::Int(count as i64));
+    // A count that is no number is kept, so that its span is known to have lost its weight.
+    if let Some(count) = any(record, &["itemCount"]).filter(|count| magnitude(count) != Some(1.0)) {
+        let number = magnitude(count).map(|count| Value::Int(count as i64));
+        attributes.set(causet_traces::calls::Sampling::ITEM_COUNT_KEY, number.unwrap_or_else(|| count.clone()));
     }
     span.set("attributes", attributes.into_value());
     Some(span.into_value())
