@@ -476,3 +476,54 @@ fn a_handful_of_slow_calls_counts_against_a_reference_that_shows_its_tail() {
         assert_eq!(!causes.is_empty(), is_cause, "{normal}: {causes:?}");
     }
 }
+
+fn likely_services(data: &Data) -> Vec<String> {
+    causes(data).into_iter().filter(|cause| cause.confidence > Confidence::Low).map(|cause| cause.service).collect()
+}
+
+#[test]
+fn a_caller_whose_workers_all_wait_for_a_hanging_service_is_no_second_cause() {
+    // From request 100 on, the calls of `shop` to `stock` time out. Later it has no worker left, so that calls to it time out too.
+    let data = record(400, |request| {
+        let noise = request.noise(3);
+        if request.number >= 250 && request.number.is_multiple_of(2) {
+            request.root(3003).fails("");
+            request.span(1, "web", "GET", CLIENT, [1, 3001]).with("server.address", "shop").fails("timed out");
+            return;
+        }
+
+        let hangs = request.number >= 100;
+        let end = if hangs { 2005 } else { 20 + noise };
+        request.root(end + 4).error = hangs.then_some("");
+        request.call(1, "shop", [1, end + 3]).into_iter().for_each(|span| span.error = hangs.then_some(""));
+        let [client, server] = request.call(3, "stock", [3, end]);
+        if hangs {
+            client.fails("timed out");
+            server.times[1] += 8000;
+        }
+    });
+    assert_eq!(likely_services(&data), ["stock"]);
+}
+
+#[test]
+fn the_healthy_time_before_requests_fail_fast_is_no_warm_up() {
+    for down_from in [60, 100, 160] {
+        let data = record(400, |request| {
+            if request.number >= down_from {
+                request.root(3).fails("");
+                request
+                    .span(1, "web", "GET", CLIENT, [1, 2])
+                    .with("server.address", "stock")
+                    .fails("connection refused");
+                return;
+            }
+            let end = 200 + request.noise(9);
+            request.root(end + 100);
+            request.call(1, "stock", [1, end]);
+        });
+
+        let report = analyzed(&data, None);
+        assert_eq!(services(&report.analysis.root_causes).first(), Some(&"stock"), "{down_from}");
+        assert!(!brief(&report).contains("warm-up"), "{down_from}: {}", brief(&report));
+    }
+}

@@ -32,7 +32,7 @@ const MIN_JOBS_FOR_CONSUMERS: usize = 100;
 pub(super) struct Backlog {
     /// Nothing if there are too few traces to measure a rate.
     pub arrivals: Option<Arrivals>,
-    /// The median.
+    /// The mean, on which it depends how many jobs the consumers complete.
     pub job_ms: [f64; 2],
     pub consumers: Consumers,
     /// When the jobs became slower, if they did.
@@ -57,7 +57,7 @@ pub(super) struct Consumers {
     pub lost_at_ns: Option<u64>,
 }
 
-/// The number that changed most.
+/// The number that has changed.
 #[derive(Clone, Copy, PartialEq, Eq)]
 pub(super) enum Imbalance {
     MoreJobs,
@@ -97,7 +97,8 @@ impl Backlog {
 
         let job_ms = |traffic: &Traffic| {
             let (handler, _) = traffic.operations_of(service).find(|(of, _)| of.name == *operation)?;
-            Some(traffic.runs.get(handler)?.durations.quantile(0.5) as f64 / 1e6)
+            let all_ms = traffic.runs.get(handler)?.durations.ascending_ms();
+            Some(all_ms.iter().sum::<f64>() / all_ms.len().max(1) as f64)
         };
         let usual =
             contrast.normal.timings.get(*place)?.at(End::Worker).filter(|(_, jobs)| jobs.requests() >= MIN_REQUESTS);
@@ -131,11 +132,15 @@ impl Backlog {
     /// Nothing if all three numbers are as usual, as when a broker delays messages.
     pub(super) fn imbalance(&self) -> Option<Imbalance> {
         let factor = |[before, now]: [f64; 2]| Some(now / before).filter(|factor| *factor >= NOTICEABLE_SLOWDOWN);
+        // The other two numbers vary, and may have risen as well. But only this one is a fault in itself.
         let [usual, left] = self.consumers.counts;
+        if left < usual {
+            return Some(Imbalance::FewerConsumers);
+        }
+
         let changes = [
             (Imbalance::MoreJobs, self.arrivals.filter(Arrivals::have_risen).and_then(|of| factor(of.per_second))),
             (Imbalance::SlowerJobs, factor(self.job_ms)),
-            (Imbalance::FewerConsumers, (left < usual).then(|| usual as f64 / left as f64)),
         ];
 
         let changed = changes.into_iter().filter_map(|(imbalance, factor)| Some((imbalance, factor?)));

@@ -281,6 +281,9 @@ fn is_high_worse(traffic: [&Traffic; 2], candidate: &Candidate, causes: &[Vec<Ca
         _ if candidate.has_failures && has_errors(&causes[usize::from(is_last)]) => is_last,
         // Calls that one period adds are missing in the other. Then a much longer period is normal, or else the earlier one.
         [Some((_, Harm::Calls)), Some((_, Harm::Calls))] => 3 * traces <= others || !is_first && traces < 3 * others,
+        // What the input mostly does, from its start to its end, is no incident, whatever is missing beside another period.
+        [None, Some((_, Harm::Calls))] if is_first && is_last && traces >= 3 * others => false,
+        [Some((_, Harm::Calls)), None] if !is_first && !is_last && others >= 3 * traces => true,
         // What follows an error, such as a fallback, is missing where nothing fails. And calls are rarely added in several
         // places at once, but an exception removes them.
         [Some((_, low)), Some((_, high))] if low != high && low != Harm::Other && high != Harm::Other => high > low,

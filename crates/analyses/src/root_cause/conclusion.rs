@@ -13,7 +13,6 @@ use super::explain::sightings::Sightings;
 use super::explain::{details, footprint, impact, incident};
 use super::measures::timing::{End, Place};
 use super::rules::Rule;
-use super::segmentation::MIN_INCIDENT_NS;
 use super::significance::MIN_REQUESTS;
 use super::suspect::Reach;
 use super::{MAX_CAUSES, causes, finding, monotonic, score};
@@ -30,26 +29,6 @@ struct Told<'a> {
     seen_in: String,
 }
 
-/// A slowdown that is no incident.
-struct PassingFinding {
-    finding: Finding,
-    /// Of a slow start: when the faster traces begin that it was compared with.
-    faster_since_ns: Option<u64>,
-}
-
-impl PassingFinding {
-    /// Requests that fail early are fast, so the healthy time before an outage looks like a warm-up beside it.
-    fn is_only_before(&self, cause: &Cause<'_>) -> bool {
-        let contrast = cause.story.contrast;
-        let is_outage = cause.is_likely()
-            && contrast.baseline == Baseline::Period
-            && matches!(cause.change(), Change::Failures(..))
-            && cause.lasted_ns.is_none();
-        let outage_since_ns = contrast.now.traces.start_ns.saturating_sub(MIN_INCIDENT_NS);
-        is_outage && self.faster_since_ns.is_some_and(|ns| ns >= outage_since_ns)
-    }
-}
-
 /// What comes before the score in the order of causes; the first is the highest.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
 enum Standing {
@@ -64,7 +43,7 @@ enum Standing {
 pub(super) struct Conclusion<'a> {
     explained: Explained,
     told: Vec<Told<'a>>,
-    passing: Vec<PassingFinding>,
+    passing: Vec<Finding>,
     /// The change that decides the verdict, whatever its rank.
     most_severe: Option<Cause<'a>>,
 }
@@ -120,12 +99,18 @@ impl<'a> Conclusion<'a> {
             if let Some(passing) = incident::passing(&cause.story, course) {
                 harmless.push(cause.service.clone());
                 // Beside a reference, it is judged again as a part of the whole input.
-                if is_ranked && contrast.baseline != Baseline::Incident {
+                if is_ranked
+                    && contrast.baseline != Baseline::Incident
+                    && !incident::precedes_failures(contrast, passing)
+                {
                     self.add_passing(cause, passing);
                 }
                 continue;
             }
-            course.into_iter().for_each(|course| incident::date(&mut cause, course));
+            if let Some(course) = course {
+                incident::date(&mut cause, course);
+                incident::date_back(&mut cause, calls, &is_now);
+            }
             impact::complete(&mut cause, clue, calls, &bad, sightings);
 
             let seen_in = cause.service.clone();
@@ -181,13 +166,10 @@ impl<'a> Conclusion<'a> {
     }
 
     fn add_passing(&mut self, mut cause: Cause<'_>, passing: Passing) {
-        if self.passing.iter().all(|known| known.finding.span.service != cause.service) {
+        if self.passing.iter().all(|known| known.span.service != cause.service) {
             cause.story.trend =
                 if matches!(passing, Passing::WarmUp { .. } | Passing::SpeedUp) { Trend::Fell } else { Trend::Rose };
-            let has_fallen = cause.story.trend == Trend::Fell;
-            let faster_since_ns = has_fallen.then_some(cause.story.contrast.normal.traces.start_ns);
-            let finding = finding::passing(&Cause { second: None, ..cause }, passing);
-            self.passing.push(PassingFinding { finding, faster_since_ns });
+            self.passing.push(finding::passing(&Cause { second: None, ..cause }, passing));
         }
     }
 
@@ -221,7 +203,7 @@ impl<'a> Conclusion<'a> {
     /// Takes the causes, in the order of their standing and then of their scores.
     fn ranked(&mut self) -> Vec<Cause<'a>> {
         for at in 0..self.told.len() {
-            let is_explained = self.told.iter().any(|other| other.holds_up(&self.told[at]));
+            let is_explained = self.told.iter().any(|other| other.cause.holds_up(&self.told[at].cause));
             if is_explained && Rule::HeldUp.applies_to(&self.told[at].cause.service) {
                 self.told[at].cause.confidence = Confidence::Low;
             }
@@ -259,9 +241,8 @@ impl<'a> Conclusion<'a> {
         if let Some(change) = self.most_severe {
             monotonic::keep_most_severe(&mut causes, change);
         }
-        self.passing.retain(|passing| !causes.iter().any(|cause| passing.is_only_before(cause)));
         analysis.findings.extend(finding::findings(&causes));
-        analysis.findings.extend(self.passing.into_iter().map(|passing| passing.finding));
+        analysis.findings.extend(self.passing);
         analysis.root_causes = finding::reported(&causes);
         analysis.affected = causes.first().and_then(|first| {
             Some(crate::outcome::AffectedTraces { impact: first.impact.clone()?, ids: first.affected.clone() })
@@ -295,25 +276,6 @@ impl Told<'_> {
     /// Whether these are the errors of a handful of requests. Their share of a rare operation may be large.
     fn is_rare(&self) -> bool {
         matches!(self.cause.change(), Change::Failures(_, [_, now]) if now.affected_requests < MIN_REQUESTS as u64)
-    }
-
-    /// Whether the slowdown of a caller, direct or not, is a part of this incident: it comes and goes within it, or it only hits
-    /// some calls, as a wait for a worker or a connection does.
-    fn holds_up(&self, caller: &Self) -> bool {
-        let (own, other) = (&self.cause, &caller.cause);
-        let Some(shift) = other.change().shift().filter(|_| other.story.clue.is_timing()) else { return false };
-        let Some((onset, later_onset)) = own.onset_ns.zip(other.onset_ns) else { return false };
-
-        let is_within = onset <= later_onset.saturating_add(MIN_INCIDENT_NS)
-            && own
-                .end_ns()
-                .is_none_or(|end| other.end_ns().is_some_and(|later| later <= end.saturating_add(MIN_INCIDENT_NS)));
-        let is_symptom = other.story.clue.symptom_of.is_some_and(|of| of.service == own.service);
-        own.is_likely()
-            && own.service != other.service
-            && is_within
-            && (own.end_ns().is_some() || is_symptom && !shift.is_of_most_calls())
-            && own.story.contrast.downstream(other.story.clue.service).contains(&*own.service)
     }
 
     /// Whether this is the present incident, and the other is not.

@@ -58,6 +58,7 @@ mod evidence;
 mod explain;
 mod facts;
 mod finding;
+mod held_up;
 mod measures;
 mod monotonic;
 mod odds;

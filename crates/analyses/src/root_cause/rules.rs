@@ -72,7 +72,7 @@ rules! {
     KnownCallee = "known-callee": "An instance only differs in its calls to a known cause.",
     SameQueue = "same-queue": "A queue has been explained already.",
     SameErrors = "same-errors": "Another comparison blames the other end of the same failing calls.",
-    HeldUp = "held-up": "A caller is slow only during the incident of a service that it waits for.",
+    HeldUp = "held-up": "A caller changes only during the incident of a service that it waits for.",
     Superseded = "superseded": "What is over, rare, or was always there ranks below the present incident.",
 }
 

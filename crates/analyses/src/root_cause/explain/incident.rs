@@ -1,14 +1,22 @@
 //! Tells an incident from a warm-up or a brief slowdown, and says when it began and ended.
 
 use super::course::Course;
-use crate::change::MEDIUM_SLOWDOWN;
+use super::sightings::Sightings;
+use crate::change::{MEDIUM_SLOWDOWN, severity_of_failures};
+use crate::outcome::Severity;
+use crate::root_cause::calls::Calls;
 use crate::root_cause::cause::{Cause, Passing, Remark, Story, Trend};
-use crate::root_cause::contrast::Baseline;
+use crate::root_cause::clue::{Change, Clue};
+use crate::root_cause::contrast::{Baseline, Contrast};
+use crate::root_cause::measures::timing::Place;
 use crate::root_cause::rules::Rule;
 use crate::root_cause::segmentation::MIN_INCIDENT_NS;
 
 /// A slowdown that is over after this time is brief.
 const BRIEF_NS: u64 = 30_000_000_000;
+
+/// So many changes of a cause are dated, since each takes a pass over its spans.
+const MAX_DATED: usize = 4;
 
 /// Nothing if a change is an incident. A sample may have too few spans for a `course`; what the counts show holds without it.
 pub(crate) fn passing(story: &Story<'_>, course: Option<Course>) -> Option<Passing> {
@@ -45,6 +53,14 @@ pub(crate) fn passing(story: &Story<'_>, course: Option<Course>) -> Option<Passi
     (is_mild && Rule::Brief.applies_to(clue.service)).then_some(Passing::Brief { ns })
 }
 
+/// Whether a start only seems slow. Requests that fail early are fast, so the healthy time before an outage looks like a warm-up.
+pub(crate) fn precedes_failures(contrast: Contrast<'_>, passing: Passing) -> bool {
+    let [start, later] = [contrast.now, contrast.normal].map(|traffic| traffic.all_failures.by_request().value());
+    matches!(passing, Passing::WarmUp { .. } | Passing::SpeedUp)
+        && contrast.baseline == Baseline::Period
+        && severity_of_failures(later - start) >= Severity::High
+}
+
 /// Whether it is a slowdown that was there from the start and is over, like a long warm-up.
 fn has_fallen(story: &Story<'_>, course: Course) -> bool {
     course.lasted_ns.is_some()
@@ -72,6 +88,27 @@ pub(crate) fn date(cause: &mut Cause<'_>, course: Course) {
         // A node of a cluster also begins to differ from its peers when it gets another role.
         cause.onset_ns = Some(course.start_ns);
     }
+}
+
+/// Errors began when the first sign of them did. Those that are quoted may be of a rare operation, or the timeouts that only
+/// follow once all workers of a service hang.
+pub(crate) fn date_back(cause: &mut Cause<'_>, calls: &Calls<'_>, is_now: &dyn Fn(usize) -> bool) {
+    let (Change::Failures(quoted, _), Some(mut onset_ns)) = (cause.change(), cause.onset_ns) else { return };
+    let is_other_sign = |change: &&Change<'_>| match change {
+        Change::Failures(of, _) => of != quoted,
+        Change::Timing(Place::Own { .. }, _) => true,
+        _ => false,
+    };
+
+    for change in cause.examples.iter().filter(is_other_sign).take(MAX_DATED) {
+        let clue = Clue { change: change.clone(), ..cause.story.clue.clone() };
+        let Some(course) = Course::new(&Sightings::new(calls, &clue, is_now), change) else { continue };
+        let lasts_until_onset = course.lasted_ns.is_none_or(|ns| course.start_ns.saturating_add(ns) >= onset_ns);
+        if course.has_beginning && lasts_until_onset {
+            onset_ns = onset_ns.min(course.start_ns);
+        }
+    }
+    cause.set_period(onset_ns..cause.end_ns().unwrap_or(u64::MAX));
 }
 
 /// Nothing rose that was slow from the start, and before the first of the normal traces.
