@@ -59,7 +59,7 @@ impl Cause<'_> {
         // A caller that stalls has a queue too, and is late to read its answers. So a queue needs more evidence.
         let is_symptom = caller.story.clue.symptom_of.is_some_and(|of| of.service == self.service);
         if matches!(place, Place::Gap { service, .. } if *service == caller.service) {
-            return is_symptom || self.is_retried_below(caller);
+            return is_symptom;
         }
 
         // Calls that take so much longer need as many more connections at a time (Little's law).
@@ -70,14 +70,5 @@ impl Cause<'_> {
             return true;
         }
         is_symptom && !shift.is_of_most_calls()
-    }
-
-    /// Whether these are errors that make a caller wait, since it or a service below it pauses and tries again.
-    fn is_retried_below(&self, caller: &Self) -> bool {
-        let contrast = self.story.contrast;
-        let below = contrast.downstream(caller.story.clue.service);
-        let mut failures = contrast.now.failures.iter().filter(|(of, _)| below.contains(&*of.service));
-        matches!(self.change(), Change::Failures(..))
-            && failures.any(|(_, calls)| calls.retry_ns().is_some() && calls.worker(None) == Some(&self.service))
     }
 }
