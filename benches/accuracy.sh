@@ -20,7 +20,7 @@ for application in bookshop clinic; do
 done
 
 section 'root causes: simulated systems'
-python3 -B tests/oracles/incident_oracle.py "$causet" 4419073 120
+python3 -B tests/oracles/incident_oracle.py "$causet" 7391553 120
 
 if [ -n "$incidents" ]; then
     section 'root causes: published incidents'

@@ -55,7 +55,7 @@ impl Facts {
     }
 
     pub(super) fn doubt_about_sampling(&self) -> Option<&'static str> {
-        (self.max_weight > 1.0).then_some("the traces are sampled, so each of these stands for further ones")
+        (self.max_weight > 1.0).then_some("some of them stand for further ones")
     }
 
     /// Why the request of some job is not known, if so.

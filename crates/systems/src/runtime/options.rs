@@ -185,7 +185,7 @@ impl ServeOptions {
         self.options.iter().try_for_each(|(name, value)| about.check_option(name, value))?;
         for (name, value) in &self.options {
             if let Some((_, fixed)) = FIXED.iter().find(|(of, fixed)| of == name && fixed != value) {
-                return Err(format!("--option {name}={value}: a real server always has `{fixed}`"));
+                return Err(format!("--option {name}={value}: a real server always uses {name}={fixed}"));
             }
         }
         if self.initial_members.is_some() && !about.serves_membership_changes() {

@@ -66,7 +66,7 @@ impl Family {
 impl Summaries {
     /// Whether an attribute may say how many spans a summary has replaced.
     pub fn may_state_count(key: &str) -> bool {
-        key.ends_with("span_count") || key == "aggregation.count"
+        key.ends_with("span_count") || matches!(key, "aggregation.count" | "aggregation.is_summary")
     }
 
     /// O(keys), or O(spans) if there are any.
@@ -81,6 +81,15 @@ impl Summaries {
     /// The attributes in which the summaries of a store state their counts.
     pub(super) fn count_keys(store: &SpanStore) -> impl Iterator<Item = Sym> {
         SummaryKeys::all(store).into_iter().map(|keys| keys.count)
+    }
+
+    /// The number of spans that call themselves a summary, but state no count.
+    pub(super) fn without_count(store: &SpanStore) -> usize {
+        let Some(flag) = store.key("aggregation.is_summary") else { return 0 };
+        let count = store.key("aggregation.span_count");
+        let lacks_count =
+            |span: &StoredSpan<'_>| count.and_then(|key| span.attribute(key)).is_none_or(|of| of == Any::Empty);
+        store.iter().filter(|span| span.attribute(flag) == Some(Any::Bool(true))).filter(lacks_count).count()
     }
 
     pub fn is_empty(&self) -> bool {

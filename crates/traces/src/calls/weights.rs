@@ -36,9 +36,9 @@ impl SpanWeights {
         Self { sampling, summaries, single, are_all_one }
     }
 
-    /// The number of spans that state a count, but no number from 1 on. Nobody knows for how many spans they stand.
+    /// The number of spans whose count is missing, or no number from 1 on. Nobody knows for how many spans they stand.
     pub fn unreadable(store: &SpanStore) -> usize {
-        let mut unreadable = 0;
+        let mut unreadable = Summaries::without_count(store);
         for key in Summaries::count_keys(store).chain(store.key(Sampling::ITEM_COUNT_KEY)) {
             let stating = store.iter().filter(|span| span.attribute(key).is_some_and(|value| value != Any::Empty));
             unreadable += stating.filter(|span| whole_number(*span, key).is_none_or(|count| count == 0)).count();

@@ -108,7 +108,7 @@ fn judge(tally: &Tally, _: &Tally, thresholds: &Thresholds) -> Vec<Finding> {
         let whole = severity(share, *calls, thresholds);
         let mut title = some_of(errors, *calls, "call") + " failed";
         if (share / (errors as f64 / *calls as f64)).ln().abs() > 0.01 {
-            title += &format!(" ({:.2} % before sampling)", share * 100.0);
+            title += &format!(" ({:.2} % before sampling or pruning)", share * 100.0);
         }
         let [has_fallout, _, has_real_cause, _] = counts.peaks.map(|peak| peak.is_some());
         let caused = match (has_fallout, has_real_cause) {

@@ -57,6 +57,11 @@ fn promising_cas(performed: &[Performed]) -> Option<ClientOperation> {
         return None;
     }
 
+    // A pending write may explain a refusal, but not if the value is still there afterwards.
+    if let Some(Performed { operation, .. }) = performed.last().filter(|last| last.operation.function == "cas") {
+        return Some(ClientOperation::new("read", operation.key.clone(), Value::Nil));
+    }
+
     performed.iter().rev().find_map(|of| match &of.outcome {
         Response::Ok(read) if of.operation.function == "read" && !read.is_nil() => {
             // The values of the workload are all above this one.

@@ -151,7 +151,7 @@ pub(crate) const ROWS: SystemOption = SystemOption {
 /// The option that says from which size on a log is large; see [`super::Compaction`].
 pub(crate) const LARGE_LOG: SystemOption = SystemOption {
     name: "large-log",
-    summary: "from how many bytes on a log is replaced, in the background, once it has outgrown the state",
+    summary: "a log of at least this many bytes is compacted in the background, as soon as it is larger than the state",
     default: "1048576",
     allowed: Allowed::Number(1, 1 << 40),
     tries: &["100", "1000"],

@@ -30,12 +30,12 @@ impl World<'_> {
         let finals = performed.iter().filter(|of| self.ending_ns.is_some_and(|ending| of.call_ns >= ending));
         // One for each server is enough, since a client moves on if its own is unavailable.
         let attempts = finals.filter(|of| !self.is_last_read(&of.operation)).count();
-        if attempts >= self.config.cluster.servers.into() {
+        let Some(attempt) = (self.env.about.last_attempt)(performed) else { return false };
+        if attempts >= self.config.cluster.servers.into() && !self.is_last_read(&attempt) {
             return false;
         }
 
         let Some(success) = performed.iter().rfind(|of| matches!(of.outcome, Response::Ok(_))) else { return false };
-        let Some(attempt) = (self.env.about.last_attempt)(performed) else { return false };
         let (client, begin) = (success.client, self.env.now + MILLISECOND);
         self.env.clients.plan(client, attempt, begin);
         self.env.queue.push(begin, Happening::Invoke(client));
