@@ -19,9 +19,9 @@ from pathlib import Path
 SOURCES = "crates/systems/src/algorithms/"
 ROOT = Path(__file__).parents[2]
 
-# Why no seed runs some code, with patterns for its `file function`. Real servers run most of it, in `tests/realtime/serving`.
+# Why no seed runs some code, with patterns for its `file function`. Tests with real servers run most of it.
 REASONS = {
-    "replaces a lost disk, which takes an operator": r"rebuild\.rs",
+    "replaces a lost disk, which takes an operator": r"rebuild\.rs|paxos/\w+\.rs (highest_round|records|round|record)$",
     "keeps the state in a database, with `--storage disk`": (
         r"raft/(storage|trail)\.rs|layered\.rs|keyspace\.rs"
         r"| (\w+_trail|renew_unanswered_transfers|keep_state_on_disk|has_recovered_state)$"
@@ -30,14 +30,16 @@ REASONS = {
         r"(syntax|transaction|joined|binary|item|namespace|stat|multi_key|interface)\.rs|machine/mod\.rs|cache/reads\.rs"
         r"|cache/table\.rs|spanner/versions\.rs| is_instance$"
     ),
-    "serves a user's own algorithm, program or resolver": r"external\.rs|resolver\.rs|transfer\.rs (new|default|take)$",
+    "serves a user's own algorithm, program or resolver": (
+        r"external\.rs|resolver\.rs|contexts\.rs|transfer\.rs (new|default|take)$| (resolving|executed)$"
+    ),
     "reports a broken invariant": r"(invariants|audit|agreement)\.rs",
     "describes a state for metrics, errors or the exhaustive search": (
         r" (fmt|expecting|write_state|known_leader|log_status|is_cache|eq)$"
     ),
     "describes an algorithm, or is computed while compiling": r"about\.rs|workloads\.rs",
 }
-OTHER = "other: guards and rare interleavings, listed above"
+OTHER = "listed above: mostly answers to input that no correct node sends, and single lines for the reasons here"
 
 
 @dataclass(frozen=True)

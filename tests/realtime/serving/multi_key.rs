@@ -49,10 +49,10 @@ fn a_seed_gives_the_same_run_as_with_the_single_key_state_machine() {
     static SINGLE_KEY: raft::Raft<Kv> = raft::system();
     let systems: [&'static dyn System; 2] = [&SINGLE_KEY, &raft::SYSTEM];
     for seed in 0..crate::sized(8, 200) {
-        let [released, extended] = systems.map(|system| {
-            let experiment = Experiment { operations: 60, active_ns: SECOND, ..Experiment::hard(system, seed, None) };
-            format!("{:?}", simulate(system, &experiment.config(Recording::History)).observed.performed)
-        });
+        // It has only the workloads that both can run.
+        let experiment = Experiment { operations: 60, active_ns: SECOND, ..Experiment::hard(&SINGLE_KEY, seed, None) };
+        let [released, extended] = systems
+            .map(|system| format!("{:?}", simulate(system, &experiment.config(Recording::History)).observed.performed));
         assert!(released == extended, "seed {seed}");
     }
 }

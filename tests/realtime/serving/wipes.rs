@@ -338,7 +338,7 @@ fn a_rebuild_of_n3_waits_for_what_its_safety_needs() {
         ("raft", 5, |from, to, name| from == 2 && to > 2 && name == "heartbeat"),
         // The new leader can't commit without n3.
         ("raft", 3, |from, to, name| from != 2 && to != 2 && name == "append-entries"),
-        ("chain", 3, |_, _, name| name == "state"),
+        ("chain", 3, |_, _, name| name == "state-piece"),
     ];
     for (id, servers, holds) in cases {
         let mut world = World::quiet(id, servers);
