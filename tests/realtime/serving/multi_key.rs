@@ -49,8 +49,10 @@ fn a_seed_gives_the_same_run_as_with_the_single_key_state_machine() {
     static SINGLE_KEY: raft::Raft<Kv> = raft::system();
     let systems: [&'static dyn System; 2] = [&SINGLE_KEY, &raft::SYSTEM];
     for seed in 0..crate::sized(8, 200) {
-        // It has only the workloads that both can run.
-        let experiment = Experiment { operations: 60, active_ns: SECOND, ..Experiment::hard(&SINGLE_KEY, seed, None) };
+        // The first three workloads are those that both can run.
+        let workload = &SINGLE_KEY.about().workloads[seed as usize % 3];
+        let experiment =
+            Experiment { operations: 60, active_ns: SECOND, workload, ..Experiment::hard(&SINGLE_KEY, seed, None) };
         let [released, extended] = systems
             .map(|system| format!("{:?}", simulate(system, &experiment.config(Recording::History)).observed.performed));
         assert!(released == extended, "seed {seed}");
