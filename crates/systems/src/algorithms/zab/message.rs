@@ -142,16 +142,20 @@ impl<S: StateMachine> ClientMessage for Message<S> {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::node::codec;
 
     #[test]
     fn the_ack_of_an_epoch_is_read_with_and_without_its_epoch() {
         let ack = |epoch| Packet::<Kv>::AckEpoch { current: 3, last: Zxid::default(), counts: true, epoch };
-        let decoded = |bytes: &[u8]| codec::decode::<Packet<Kv>>(bytes).unwrap().0;
-        assert_eq!(decoded(&codec::encode(&ack(Some(4)))), ack(Some(4)));
+        let payload = |epoch| {
+            let mut bytes = Vec::new();
+            postcard::to_extend(&ack(epoch), &mut bytes).unwrap();
+            bytes
+        };
+        let decoded = |bytes: &[u8]| postcard::from_bytes::<Packet<Kv>>(bytes).unwrap();
+        assert_eq!(decoded(&payload(Some(4))), ack(Some(4)));
 
         // `None` is one byte, which 0.1.9 does not send.
-        let bytes = codec::encode(&ack(None));
+        let bytes = payload(None);
         assert_eq!(decoded(&bytes[..bytes.len() - 1]), ack(None));
     }
 }
