@@ -424,8 +424,8 @@ fn threshold(
             unit.show(low)
         ))
     });
-    let doubt_about_sampling =
-        facts.doubt_about_sampling().filter(|_| name.ends_with(".count") || name == "attribute.sum");
+    let is_total = name.ends_with(".count") || name == "attribute.sum";
+    let doubt_about_sampling = if is_total { facts.doubt_about_sampling() } else { None };
     let doubt = doubt.as_deref().or(doubt_about_sampling).or_else(|| facts.doubt_about_summaries());
     let judged = unless_uncertain((judged, is_certain((low, high))), doubted, (call, leaf), doubt);
 

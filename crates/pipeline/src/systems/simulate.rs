@@ -76,7 +76,11 @@ pub fn simulate(experiment: &Experiment, options: &SimulateOptions, context: &Co
 
 /// A stored run repeats its faults, but an algorithm that has changed may meet them at other steps.
 fn warn_of_missed_bug(experiment: &Experiment, report: &mut Report) {
-    let Some(bug) = experiment.mutant.filter(|_| report.answer() != Some(Answer::Violated)) else { return };
+    let Some(bug) = experiment.mutant else { return };
+    if report.answer() == Some(Answer::Violated) {
+        return;
+    }
+
     let system = experiment.system.about().entry.id;
     let text = format!(
         "another version of Causet recorded it, and in this one its faults don't show the seeded bug; to find a run that does: \

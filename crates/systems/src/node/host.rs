@@ -454,9 +454,9 @@ impl<'a> Host<'a> {
         } else {
             self.note_violations(node, done);
         }
-        if !env.writes_in_background() {
+        if !panicked && !env.writes_in_background() {
             let of = &mut self.nodes[node.index()];
-            for checkpoint in checkpoints.drain(..).filter(|_| !panicked) {
+            for checkpoint in checkpoints.drain(..) {
                 checkpoint.add_as_write(&mut effects, &mut of.next_barrier, &mut of.random);
             }
         }

@@ -28,7 +28,9 @@ impl Server {
 
     /// Called before each heartbeat.
     pub(super) fn ask_for_pieces(&self, out: &mut Out<'_>) {
-        if let Some(tail) = self.config.tail().filter(|_| self.awaits_data_since().is_some()) {
+        if self.awaits_data_since().is_some()
+            && let Some(tail) = self.config.tail()
+        {
             out.send(tail, Message::AskState { epoch: self.config.epoch });
         }
     }
@@ -75,7 +77,10 @@ impl Server {
     }
 
     pub(super) fn take_piece(&mut self, from: NodeId, epoch: u64, piece: &Piece, out: &mut Out<'_>) {
-        let Some(since) = self.awaits_data_since().filter(|_| epoch == self.config.epoch) else { return };
+        if epoch != self.config.epoch {
+            return;
+        }
+        let Some(since) = self.awaits_data_since() else { return };
 
         let received = match self.join.incoming.take(piece.of, piece) {
             Reassembled::Whole(history, bytes) => return self.copy(since, history, bytes, out),
