@@ -1,4 +1,4 @@
-//! Compares what commands give with what the last release gave. `tests/main/released_verdicts.rs` says how to pin a release.
+//! Compares what commands give with what the last release gave. `tests/main/released/verdicts.rs` says how to pin a release.
 
 use rayon::prelude::*;
 use serde::Deserialize;

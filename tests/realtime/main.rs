@@ -1,24 +1,25 @@
 //! The integration tests that start servers or race against a real clock. They need an otherwise idle machine, so a plain
 //! `cargo test` omits them: run `cargo test --workspace --test realtime`.
 
+mod check;
 #[cfg(feature = "collect")]
 mod collect;
 mod field;
 #[cfg(all(target_os = "linux", feature = "collect"))]
-mod gate_histories;
-#[cfg(all(target_os = "linux", feature = "collect"))]
-mod gate_run;
-mod hidden_evidence;
+mod gate;
 #[path = "../kit/mod.rs"]
 mod kit;
-#[cfg(unix)]
-mod own_models;
-#[cfg(unix)]
-mod processes;
+mod laws;
+#[cfg(all(unix, feature = "probe"))]
+mod probe;
 #[cfg(all(unix, feature = "provoke"))]
 mod provoke;
+#[cfg(unix)]
+mod run;
 #[cfg(all(unix, feature = "serve"))]
-mod serving;
+mod serve;
+#[cfg(unix)]
+mod simulate;
 #[cfg(all(unix, feature = "collect", feature = "probe"))]
 mod tutorials;
 

@@ -2,7 +2,7 @@
 //!
 //! | in a page | what happens |
 //! |---|---|
-//! | `<!-- file PATH -->` | the file is saved under its own name; `docs.rs` keeps the page's copy current |
+//! | `<!-- file PATH -->` | the file is saved under its own name; `tests/main/project/docs.rs` keeps the page's copy current |
 //! | a `diff` block | its `-` lines in that file, or else in the script that a command has copied, become its `+` lines |
 //! | a `console` block | each `$` line runs in a shell, and must have the exit code (`? N`, else 0) and the output below it |
 //! | a `text` block | nothing: it is a sample of output that differs in each run |
@@ -10,7 +10,7 @@
 //! In expected output, `…` matches any part of a line, and any number of lines if it is a line by itself.
 
 use crate::kit::{Desk, shell, skip_without};
-use crate::processes::servers::Postgres;
+use crate::probe::servers::Postgres;
 use std::fs;
 use std::io::Write;
 use std::path::PathBuf;
@@ -198,7 +198,7 @@ fn from_a_serial_test_to_a_race_and_its_harm() {
     if std::env::var_os("CAUSET_PYPI").is_none() {
         return crate::public_data::skipped("a tutorial that installs packages: CAUSET_PYPI=1 runs it");
     }
-    if crate::processes::servers::program("postgres", "initdb").is_some() {
+    if crate::probe::servers::program("postgres", "initdb").is_some() {
         follow("provoke", |folder, command| command.assert_result(&run(&mut folder.shell(&command.line))));
     }
 }
@@ -244,7 +244,7 @@ fn from_a_database_to_its_isolation_level() {
 #[test]
 #[ignore = "slow"]
 fn from_a_cluster_file_to_a_stale_read() {
-    if crate::processes::servers::program("etcd", "etcd").is_some() {
+    if crate::probe::servers::program("etcd", "etcd").is_some() {
         follow("cluster", |folder, command| command.assert_result(&run(&mut folder.shell(&command.line))));
     }
 }

@@ -2,7 +2,7 @@
 
 Usage: compare.py REDIS_URL URL=PID URL=PID URL=PID
 
-It erases all data of these servers. tests/realtime/serving/like_redis.rs starts them and runs it.
+It erases all data of these servers. tests/realtime/serve/like_redis.rs starts them and runs it.
 """
 
 import asyncio

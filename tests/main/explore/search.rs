@@ -2,7 +2,7 @@
 
 use super::{SECRET, recorded, requests};
 use crate::kit::{CLIENT, Desk, Launch, MS, Random, SERVER, Sketch, causet};
-use crate::partitions::TINY;
+use crate::laws::partitions::TINY;
 use causet_pipeline::{
     self as pipeline, AnalyzeOptions, Context, DiffOptions, Filter, Inputs, QueryOptions, Scale, TraceOrder,
 };

@@ -2,7 +2,7 @@
 
 use super::{SECRET, recorded, requests};
 use crate::kit::{CLIENT, Desk, MS, SERVER, Sketch};
-use crate::partitions::TINY;
+use crate::laws::partitions::TINY;
 use causet_pipeline::{self as pipeline, AnalyzeOptions, Context, Inputs, QueryOptions, Scale};
 use causet_report::outcome::Report;
 use serde_json::Value;

@@ -6,9 +6,11 @@ mod as_saved;
 mod backend_server;
 #[cfg(feature = "backends")]
 mod backends;
+mod collector_files;
 mod denied;
 mod envelopes;
 mod exporters;
+mod fuzzing;
 mod limits;
 mod logs;
 mod mapped;
@@ -17,8 +19,12 @@ mod outcomes;
 mod parts;
 mod recorders;
 mod rewritten;
+mod robustness;
+mod round_trips;
 mod shapes;
 mod tables;
+mod trace_context;
+mod tracers;
 mod unread;
 mod vendors;
 

@@ -2,7 +2,7 @@
 //! has compared.
 
 use crate::kit::{Desk, Draws, MS, Random, SERVER, Sketch, attributes, otlp_line};
-use crate::partitions::TINY;
+use crate::laws::partitions::TINY;
 use causet_pipeline::{self as pipeline, AnalyzeOptions, Context, DiffOptions, Inputs, Plan, Scale};
 use causet_report::outcome::{Answer, Finding, Report, Severity};
 use serde_json::{Value, json};

@@ -3,9 +3,11 @@
 mod any_memory;
 mod before;
 mod every_operation;
+mod lost_data;
 mod monotonic;
 mod one_name;
 mod partial;
+pub(crate) mod partitions;
 mod problems;
 #[cfg(target_os = "linux")]
 mod resources;

@@ -1,7 +1,7 @@
 //! Worse input never gets a better verdict, and no input is worse than itself.
 
 use crate::kit::{Desk, Draws, Random};
-use crate::released_verdicts::Judgment;
+use crate::released::verdicts::Judgment;
 use causet_report::outcome::Severity;
 use causet_report::statistics::mixed;
 use causet_traces::store::{NewSpan, SpanStore, StoreBuilder};

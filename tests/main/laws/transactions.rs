@@ -132,7 +132,7 @@ fn no_fault_hides_another_with_any_memory() {
         };
 
         assert_eq!(verdicts(&desk, &record(seed, &faults, Spelling::default())), expected, "seed {seed}: {faults:?}");
-        let partitions = Scale { partition_spans: 20, ..crate::partitions::TINY };
+        let partitions = Scale { partition_spans: 20, ..crate::laws::partitions::TINY };
         assert_eq!(verdicts_at(&desk, partitions), expected, "seed {seed}, in partitions: {faults:?}");
     }
 }

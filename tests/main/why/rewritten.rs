@@ -2,7 +2,7 @@
 
 use super::simulated::diagnosed;
 use super::{texts, violated};
-use crate::blame::rewrites::Rewrite;
+use crate::analyze::blame::rewrites::Rewrite;
 use crate::kit::{Desk, attribute};
 use causet_lab::diagnosis::sealed_traces;
 use causet_pipeline::{Context, Inputs, explain_sealed, read};

@@ -14,7 +14,7 @@ mod unlogged;
 mod verified;
 
 use crate::kit::Launch;
-use crate::processes::servers::{Mysql, Postgres};
+use crate::probe::servers::{Mysql, Postgres};
 use application::{Application, Sql};
 use serde_json::Value;
 use std::io::{BufRead, BufReader, Read, Write};

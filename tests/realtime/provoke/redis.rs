@@ -2,7 +2,7 @@
 
 use super::application::{Application, Reply, Workers};
 use super::{Database, Ending, Recorder};
-use crate::processes::servers::Redis;
+use crate::probe::servers::Redis;
 use std::sync::{Arc, Mutex};
 
 const KEYS: [&str; 6] = ["session", "hash", "list", "stream", "untouched", "limit"];

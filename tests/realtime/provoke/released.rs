@@ -5,7 +5,7 @@ use super::{Database, Ending, Recorder, causet};
 use crate::kit::Desk;
 use crate::kit::released::{RELEASE_0_1_4, RELEASE_0_1_5, assert_report_is_kept, stored_by};
 use crate::kit::verdicts::{assert_kept, listed_facts};
-use crate::processes::servers::program;
+use crate::probe::servers::program;
 use causet_harness::probe::connection::SqlFailure;
 use std::fs;
 use std::path::Path;

@@ -3,7 +3,7 @@
 use super::application::{Application, Reply, Sql, Workers};
 use super::{Database, Dialect, Recorder};
 use crate::kit::{Draws, Random};
-use crate::processes::servers::program;
+use crate::probe::servers::program;
 use causet_harness::probe::DatabaseUrl;
 use std::collections::BTreeMap;
 use std::process::Command;

@@ -4,7 +4,7 @@ use super::application::{Application, Reply, Workers, spawn};
 use super::undo::{dump_text, own_dump};
 use super::{Database, Dialect, Ending, Recorder, causet};
 use crate::kit::{Desk, until};
-use crate::processes::servers::program;
+use crate::probe::servers::program;
 use crate::signal;
 use std::process::Command;
 use std::sync::Arc;

@@ -1,6 +1,6 @@
 //! Every attribute that the semantic conventions have renamed, up to version 1.46, and every value of an enumeration.
 //!
-//! A row leads from an older name straight to the current one. `tests/main/versions.rs` compares the rows with the deprecations in
+//! A row leads from an older name straight to the current one. `tests/main/gate/renamed_attributes.rs` compares the rows with the deprecations in
 //! the crate `opentelemetry-semantic-conventions`.
 
 use super::{DB_SYSTEM, HTTP_METHOD, MESSAGING_SYSTEM, RPC_SYSTEM, Spellings};

@@ -1,0 +1,8 @@
+//! The command line and the library as a whole: what all subcommands share.
+
+mod durations;
+mod first_steps;
+mod library;
+mod out_folders;
+mod output_files;
+mod sessions;

@@ -1,0 +1,5 @@
+//! What earlier releases stored and promised still works.
+
+mod stored_files;
+mod stored_reports;
+pub(crate) mod verdicts;

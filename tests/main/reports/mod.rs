@@ -1,0 +1,5 @@
+//! The formats of reports.
+
+mod html_page;
+mod markdown;
+mod validity;

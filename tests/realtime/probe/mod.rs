@@ -1,0 +1,6 @@
+//! `causet probe`, on real databases.
+
+mod databases;
+mod libpq;
+mod reach;
+pub(crate) mod servers;
