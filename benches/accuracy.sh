@@ -16,7 +16,7 @@ CAUSET_ORACLE_CASES=1000000 cargo test --release --locked --quiet -p causet-chec
 
 for application in bookshop clinic; do
     section "root causes: $application"
-    python3 -B benches/incidents/score_recordings.py "$causet" "testdata/$application"
+    python3 -B benches/incidents/score_recordings.py "$causet" "testdata/recordings/$application"
 done
 
 section 'root causes: simulated systems'
@@ -32,4 +32,4 @@ python3 -B benches/incidents/score_clusters.py "$causet" --seed 2701
 
 section 'race conditions in traces'
 # The scorer exits with 1 for the false positives in `stacks`, which are a figure here.
-python3 -B tests/races/score.py "$causet" testdata/races/{flaskbb,orms,oscar,shop,stacks} || [ $? = 1 ]
+python3 -B tests/races/score.py "$causet" testdata/recordings/races/{flaskbb,orms,oscar,shop,stacks} || [ $? = 1 ]

@@ -26,7 +26,7 @@ checksum() { "${sha256[@]}" | cut -c 1-64; }
 source_files() (
     cd "$root"
     find Cargo.toml Cargo.lock build.rs src crates checkers/Cargo.toml checkers/src docs CHANGELOG.md \
-        integrations/node integrations/python/src testdata/demo testdata/rides \
+        integrations/node integrations/python/src testdata/recordings/demo testdata/rides \
         \( -name '.*' -o -name 'LICENSE-*' -o -name __pycache__ -o -name node_modules \) -prune -o -type f -print0
 )
 

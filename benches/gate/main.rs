@@ -42,7 +42,7 @@ fn traces() -> String {
 /// Copies of two histories of a register, of which one is violated.
 fn histories(folder: &Path) {
     for number in 0..HISTORIES {
-        let from = format!("testdata/histories/cas-register/{}.log", ["holds", "violated"][number % 2]);
+        let from = format!("testdata/histories/generated/cas-register/{}.log", ["holds", "violated"][number % 2]);
         fs::copy(from, folder.join(format!("{number}.log"))).expect("a copy");
     }
 }

@@ -1,7 +1,7 @@
 #!/usr/bin/env python3
 """Tests the fault `power-loss` from both sides, and prints the results.
 
-Each wrong node of testdata/nodes/crash_safety.py must be caught within a minute, and its correction must hold. Each
+Each wrong node of testdata/programs/nodes/crash_safety.py must be caught within a minute, and its correction must hold. Each
 durable store must hold through a number of power losses, of which only those after an acknowledged write count.
 """
 
@@ -64,7 +64,7 @@ def losses_after_writes(report: Any, out: Path) -> int:
 
 
 def catch(mistake: str, args: argparse.Namespace) -> bool:
-    node = f"--nodes 1 {QUICKLY} --op-timeout 300ms --bin python3 -- testdata/nodes/crash_safety.py {mistake}"
+    node = f"--nodes 1 {QUICKLY} --op-timeout 300ms --bin python3 -- testdata/programs/nodes/crash_safety.py {mistake}"
     begin = time.monotonic()
     wrong = run(args.causet, f"--duration 50s {node}", args.out / mistake, [])
     seconds = time.monotonic() - begin

@@ -10,8 +10,8 @@
 #![allow(dead_code, unused_imports, reason = "each of the two test targets uses a part of the kit")]
 
 pub mod by_test;
+pub mod cases;
 pub mod environment;
-pub mod field;
 pub mod logs;
 pub mod public_data;
 pub mod races;

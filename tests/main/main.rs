@@ -5,7 +5,6 @@ mod check;
 mod cli;
 mod diff;
 mod explore;
-mod field;
 mod gate;
 mod inputs;
 #[path = "../kit/mod.rs"]

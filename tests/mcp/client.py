@@ -7,9 +7,9 @@ import sys
 from mcp import Client, StdioServerParameters
 from mcp.types import TextContent
 
-INCIDENT = "testdata/incidents/locked-table.jsonl.zst"
+INCIDENT = "testdata/recordings/incidents/locked-table.jsonl.zst"
 NORMAL = "testdata/normal/rides.jsonl.zst"
-RACE = "testdata/races/tutorial/racy.otlp.zst"
+RACE = "testdata/recordings/races/tutorial/racy.otlp.zst"
 HISTORY = "testdata/cli/input/register.jsonl"
 MAX_ANSWER_BYTES = 8000
 

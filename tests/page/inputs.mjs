@@ -60,4 +60,4 @@ export const order = (trace, epoch) => ({
 
 /** A run of the simulator in which a leader that is cut off answers a read. */
 export const STALE_READ = "simulate raft --mutant local-read --faults partition --nodes 3 --clients 3 --ops 40 --keys 1 --duration 2s --seed 13".split(" ");
-export const INCIDENT = ["analyze", "testdata/incidents/locked-table.jsonl.zst", "--reference", "testdata/normal/rides.jsonl.zst"];
+export const INCIDENT = ["analyze", "testdata/recordings/incidents/locked-table.jsonl.zst", "--reference", "testdata/normal/rides.jsonl.zst"];

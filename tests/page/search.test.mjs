@@ -102,7 +102,7 @@ test("view: a history shows its verdict and its lines", async () => {
   assert.deepEqual(problems, []);
 });
 
-const BROWSE = "testdata/field/browse";
+const BROWSE = "testdata/cases/explore/selections";
 
 /** Drags over the top of the plot, from beside its left edge to beyond its right one. @param {import("playwright-core").Page} page */
 async function dragOverSlowTraces(page) {
@@ -215,7 +215,7 @@ test("a file finds the same traces as the command line, or says that it can't", 
 
 test("instances, statuses, paths, phrases and the attributes of events are found", async () => {
   for (const [file, search, traces] of [["slow.jsonl.zst", "rooms-y7", 80], ["failing.jsonl.zst", "409", 12], ["slow.jsonl.zst", '"desk GET /stay"', 240], ["events.jsonl", '"cache miss"', 3]]) {
-    const path = `testdata/field/search/${file}`;
+    const path = `testdata/cases/explore/search/${file}`;
     const { page, problems } = await open(browser, report(["analyze", path]));
     await page.getByRole("searchbox").fill(`${search}`);
     assert.equal(parseInt(await page.locator("#bar output").innerText()), traces, `${search}`);
@@ -228,7 +228,7 @@ test("instances, statuses, paths, phrases and the attributes of events are found
 });
 
 test("a click on the attribute of an event selects its traces", async () => {
-  const path = "testdata/field/search/events.jsonl";
+  const path = "testdata/cases/explore/search/events.jsonl";
   for (const address of [report(["analyze", path]), await view(path)]) {
     const { page, problems } = await open(browser, `${address}#trace=2b491044d5e341245c6e433715ba2bdd&span=cf1822ffbc688778`);
     await follow(page.getByRole("link", { name: "cache miss" }));
@@ -247,7 +247,7 @@ const dotsOf = (page, selector) => page.locator(selector).evaluateAll((paths) =>
   })));
 
 test("the plot has round ticks, marks the onset and the affected traces, and a dot opens its trace", async () => {
-  const path = "testdata/field/search/slow.jsonl.zst";
+  const path = "testdata/cases/explore/search/slow.jsonl.zst";
   for (const address of [report(["analyze", path]), await view(path)]) {
     const { page, problems } = await open(browser, address);
     for (const label of await page.locator("#durations .y i").allTextContents()) assert.match(label, /^[12357]0* m?s$/);
@@ -289,7 +289,7 @@ test("a dot whose trace is not in the page leads to the server, or names a comma
 });
 
 test("view: a breakdown has a chart over time beside its table, and both have the same spans", async () => {
-  const { page, problems } = await open(browser, `${await view("testdata/field/search/failing.jsonl.zst")}/groups?by=service.instance.id`);
+  const { page, problems } = await open(browser, `${await view("testdata/cases/explore/search/failing.jsonl.zst")}/groups?by=service.instance.id`);
   const [table, chart] = [await page.locator("#groups").boundingBox(), await page.locator("#trend").boundingBox()];
   assert.ok(table && chart && chart.x >= table.x + table.width && chart.y === table.y);
   assert.deepEqual(await page.locator("#trend .legend span").allTextContents(), await page.locator("#groups td:first-child").allTextContents());

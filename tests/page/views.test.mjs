@@ -19,7 +19,7 @@ const PAGES = {
   faults: report(["check", join(run, "history.jsonl"), "--model", "kv"]),
   why: report(["why", run]),
   simulated,
-  skew: report(["check", "testdata/isolation/write-skew/jepsen.edn", "--property", "strongest"]),
+  skew: report(["check", "testdata/histories/isolation/write-skew/jepsen.edn", "--property", "strongest"]),
   cases: report(["check", input("cases.jsonl", CASES), "--property", "serializable"]),
   incident: report(INCIDENT),
   orders: report(["analyze", input("orders.jsonl", [1, 2, 3].map((trace) => order(trace)))]),
@@ -173,7 +173,7 @@ for (const name of /** @type {const} */ (["faults", "simulated"])) {
   });
 }
 
-scenario("one of several histories is chosen", report(["check", "testdata/histories/cas-register", "--model", "cas-register"]), async (page) => {
+scenario("one of several histories is chosen", report(["check", "testdata/histories/generated/cas-register", "--model", "cas-register"]), async (page) => {
   assert.deepEqual(await texts(page, "select[aria-label=History] option"), ["violated.log", "holds.log"]);
   await page.getByLabel("History", { exact: true }).selectOption("holds.log");
   await page.locator(".lanes").press("]");
@@ -312,7 +312,7 @@ scenario("one failure in 300 does not make a call red", report(["analyze", input
   assert.ok((await redness("stock")) < 1.1 && (await redness("bank")) > 2);
 });
 
-scenario("dots stand out from the paper in both themes", report(["analyze", "testdata/field/search/failing.jsonl.zst", "--where", "rooms-y7"]), async (page) => {
+scenario("dots stand out from the paper in both themes", report(["analyze", "testdata/cases/explore/search/failing.jsonl.zst", "--where", "rooms-y7"]), async (page) => {
   for (const colorScheme of /** @type {const} */ (["light", "dark"])) {
     await page.emulateMedia({ colorScheme });
     const contrasts = await page.locator(".dots:not(.affected)").evaluateAll((paths) => paths.map((path) => {

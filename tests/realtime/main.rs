@@ -4,7 +4,6 @@
 mod check;
 #[cfg(feature = "collect")]
 mod collect;
-mod field;
 #[cfg(all(target_os = "linux", feature = "collect"))]
 mod gate;
 #[path = "../kit/mod.rs"]

@@ -151,12 +151,12 @@ def test_the_causes_are_the_same_although_a_worker_is_lost_during_their_search(c
 
 
 def test_the_binary_is_sent_to_the_executors(cluster: Cluster) -> None:
-    arguments = ["check", TESTDATA / "histories/kv"]
+    arguments = ["check", TESTDATA / "histories/generated/kv"]
     assert_same_check(report(cluster.command(*arguments, "--partitions=2"), env=ENVIRONMENT), embedded(*arguments))
 
 
 def test_a_failing_child_fails_the_run() -> None:
-    command = [sys.executable, "-m", "causet.spark", "check", TESTDATA / "histories/kv", "--master=local[1]"]
+    command = [sys.executable, "-m", "causet.spark", "check", TESTDATA / "histories/generated/kv", "--master=local[1]"]
     failed = report([*command, "--conf=spark.ui.enabled=false", "--executor-binary=false"], env=ENVIRONMENT)
     assert (failed["code"], failed["results"]) == (2, [])
     assert "causet worker failed in task 0 with exit code 1" in failed["errors"][0]["message"]

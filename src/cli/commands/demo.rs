@@ -11,7 +11,7 @@ use causet_pipeline::{DemoError, RaftStory};
 use causet_render::{self as report, Look};
 use causet_report::outcome::Report;
 
-const DEPOSITS: &[u8] = include_bytes!("../../../testdata/demo/deposits.otlp.zst");
+const DEPOSITS: &[u8] = include_bytes!("../../../testdata/recordings/demo/deposits.otlp.zst");
 const RIDES: &[u8] = include_bytes!("../../../testdata/rides/locked-table.jsonl.zst");
 
 /// The directory in which the printed commands keep the files of the Raft run.
@@ -112,7 +112,7 @@ fn race_condition(context: &Context) -> Result<Step, String> {
     let report = pipeline::races_in(&spans, context);
     Ok(Step {
         title: "Find a race condition in the traces of a Flask application".to_owned(),
-        command: "causet races testdata/demo/deposits.otlp.zst".to_owned(),
+        command: "causet races testdata/recordings/demo/deposits.otlp.zst".to_owned(),
         lines: [excerpt(&report, &["lost update"])?, timeline(&report)?, excerpt(&report, &["to prevent it"])?]
             .concat(),
     })

@@ -77,7 +77,7 @@ fn check_cases(file: &Path) -> usize {
 
 #[test]
 fn critical_paths_follow_their_definition() {
-    assert!(check_cases(Path::new("testdata/critical-path/cases.txt")) >= 15);
+    assert!(check_cases(Path::new("testdata/traces/critical-path/cases.txt")) >= 15);
 }
 
 #[test]

@@ -3,6 +3,7 @@
 mod acknowledgments;
 pub(crate) mod blame;
 mod calls;
+mod cases;
 mod claims;
 mod critical_paths;
 mod faulty_servers;

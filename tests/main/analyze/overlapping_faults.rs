@@ -191,14 +191,15 @@ fn a_primary_shows_the_faults_of_its_backups() {
 
 #[test]
 fn a_fault_that_harms_no_client_is_listed_once_and_is_not_severe() {
-    let ran = crate::kit::run("analyze testdata/field/cluster/backup-killed.json.zst -q --fail-on high").exits(0);
+    let ran = crate::kit::run("analyze testdata/cases/analyze/faulty-servers/backup-killed.json.zst -q --fail-on high")
+        .exits(0);
     assert_eq!(ran.text.matches("kv-3 was down").count(), 1, "{ran}");
     ran.says("low faulty-server");
 }
 
 #[test]
 fn the_page_has_the_evidence_of_each_fault_once() {
-    let ran = crate::kit::run("analyze testdata/field/cluster/backup-killed.json.zst --report html");
+    let ran = crate::kit::run("analyze testdata/cases/analyze/faulty-servers/backup-killed.json.zst --report html");
     // The first fault has a card, and the second has none.
     for words in ["80 messages to it got no answer", "5 of 5 messages on the affected links"] {
         assert_eq!(ran.stdout.matches(words).count(), 1, "{words}");
@@ -209,7 +210,7 @@ fn the_page_has_the_evidence_of_each_fault_once() {
 #[test]
 fn a_fault_that_is_a_cause_is_printed_once_with_its_rule() {
     for format in ["text", "markdown", "sarif"] {
-        let ran = crate::kit::run(&format!("analyze testdata/why/traces.otlp.jsonl.zst --report {format}"));
+        let ran = crate::kit::run(&format!("analyze testdata/runs/stale-read/traces.otlp.jsonl.zst --report {format}"));
         for words in ["n3 was cut off", "94 of 94 messages", "n2 was cut off", "29 of 29 messages"] {
             assert_eq!(ran.text.matches(words).count(), 1, "{words}: {ran}");
         }

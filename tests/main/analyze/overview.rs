@@ -23,12 +23,12 @@ fn traces() -> Vec<Vec<&'static str>> {
     let logged = r"(?<host>node\d+)\] (?<clock>\{.*\}) (?<event>.*)";
     vec![
         vec!["testdata/normal/rides.jsonl.zst"],
-        vec!["testdata/otlp/sample.jsonl"],
-        vec!["testdata/otlp", "testdata/cli/input/errors.json", "testdata/cli/input/orphan.json"],
-        vec!["testdata/exact/restart-sampled.jsonl"],
-        vec!["testdata/jaeger/missing-parents.json"],
-        vec!["testdata/zipkin/both-sides.json"],
-        vec!["testdata/shiviz/token-ring.log", "--input-format", "shiviz", "--log-regex", logged],
+        vec!["testdata/traces/otlp/sample.jsonl"],
+        vec!["testdata/traces/otlp", "testdata/cli/input/errors.json", "testdata/cli/input/orphan.json"],
+        vec!["testdata/traces/exact-events/restart-sampled.jsonl"],
+        vec!["testdata/traces/jaeger/missing-parents.json"],
+        vec!["testdata/traces/zipkin/both-sides.json"],
+        vec!["testdata/traces/shiviz/token-ring.log", "--input-format", "shiviz", "--log-regex", logged],
         vec!["testdata/cli/input/operations.json"],
     ]
 }
@@ -147,9 +147,12 @@ type FlowEnd<'a> = (&'a str, Track, u64);
 /// Checks the properties that viewers of trace events rely on.
 #[test]
 fn trace_events_are_what_viewers_take() {
-    for from in
-        ["-", "testdata/normal/rides.jsonl.zst", "testdata/zipkin/both-sides.json", "testdata/exact/restart.jsonl"]
-    {
+    for from in [
+        "-",
+        "testdata/normal/rides.jsonl.zst",
+        "testdata/traces/zipkin/both-sides.json",
+        "testdata/traces/exact-events/restart.jsonl",
+    ] {
         let whole: Value = serde_json::from_str(&drawn("perfetto", from)).unwrap();
         let events = whole["traceEvents"].as_array().unwrap();
         let mut tracks: BTreeMap<Track, Vec<(u64, u64)>> = BTreeMap::new();
@@ -232,9 +235,12 @@ fn tokens(text: &str) -> Vec<String> {
 
 #[test]
 fn graphs_are_well_formed_whatever_the_names() {
-    for from in
-        ["-", "testdata/cli/input/orphan.json", "testdata/exact/restart.jsonl", "testdata/jaeger/missing-parents.json"]
-    {
+    for from in [
+        "-",
+        "testdata/cli/input/orphan.json",
+        "testdata/traces/exact-events/restart.jsonl",
+        "testdata/traces/jaeger/missing-parents.json",
+    ] {
         let text = drawn("dot", from);
         let all = tokens(&text);
         let mut depth = Vec::new();

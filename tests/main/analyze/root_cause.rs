@@ -42,7 +42,7 @@ fn searching_does_not_find_chance() {
 
 #[test]
 fn tallies_of_parts_merge_to_that_of_the_whole() {
-    for (_, _, store) in incidents("incidents").iter().chain(public_incidents()) {
+    for (_, _, store) in incidents("recordings/incidents").iter().chain(public_incidents()) {
         let family = Family::new(store);
         let [a, b, c] = Traffic::split(store, &family, |trace| Some(trace % 3));
         let (mut forwards, mut backwards) = (a.clone(), c.clone());

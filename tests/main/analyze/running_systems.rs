@@ -9,7 +9,7 @@ use std::fs::File;
 
 const SECOND: u64 = 1000 * MS;
 const PRODUCER: u8 = 4;
-const TWO_INCIDENTS: &str = "testdata/field/incidents/two-incidents.jsonl.gz";
+const TWO_INCIDENTS: &str = "testdata/cases/analyze/incidents/two-incidents.jsonl.gz";
 
 fn analyzed(spans: &[Sketch]) -> Value {
     let desk = Desk::new();

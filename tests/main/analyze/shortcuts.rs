@@ -171,7 +171,7 @@ fn a_report_is_the_same_alone_and_beside_json() {
         {
             let [alone, beside] = [None, Some(&json)].map(|json| {
                 causet(verb)
-                    .args(["testdata/bookshop/pricing-down.otlp.zst", "--report", report])
+                    .args(["testdata/recordings/bookshop/pricing-down.otlp.zst", "--report", report])
                     .args(json)
                     .ran()
                     .stdout

@@ -41,7 +41,7 @@ fn two_writes_that_match_one_version_are_a_lost_update() {
 
 #[test]
 fn equal_operations_are_told_apart() {
-    run("check testdata/field/arguments/proof-with-two-equal-reads.jsonl")
+    run("check testdata/cases/check/counterexamples/proof-with-two-equal-reads.jsonl")
         .exits(1)
         .says_all(&["was called (read: line 2)", "was called (read: line 4)"]);
 }
@@ -57,7 +57,7 @@ fn what_accepted_an_unnamed_anomaly_accepts_its_name_and_no_other() {
         let check = "[[check]]\ninputs = 'h'\n";
         let suppression = "[[suppress]]\nrule = 'linearizable'\nanomaly = 'no-valid-order'\nreason = 'known'";
         let desk = Desk::with(&[("causet.toml", [check, suppression].concat())]);
-        desk.copy(format!("testdata/field/arguments/{history}"), "h");
+        desk.copy(format!("testdata/cases/check/counterexamples/{history}"), "h");
         desk.run("gate").exits(code);
 
         desk.write("causet.toml", check);

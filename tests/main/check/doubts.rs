@@ -1,14 +1,14 @@
 //! A doubt is never a pass: whatever stands beside exit code 0 is a settled question or a limit.
 
 use crate::kit::Desk;
-use crate::kit::field::{Case, cases};
+use crate::kit::cases::{Case, cases};
 use causet_checkers::Doubt;
 use serde::Deserialize;
 use serde_json::Value;
 use std::collections::BTreeSet;
 use std::fs;
 
-/// `testdata/field/remarks.toml`. An entry is the id of a doubt, or a part of a remark that has none.
+/// `testdata/cases/remarks.toml`. An entry is the id of a doubt, or a part of a remark that has none.
 #[derive(Deserialize)]
 #[serde(deny_unknown_fields)]
 struct Allowed {
@@ -32,17 +32,18 @@ fn may_pass(case: &Case) -> bool {
 
 #[test]
 fn each_remark_beside_a_pass_is_settled_or_a_limit() {
-    let allowed: Allowed = toml::from_str(&fs::read_to_string("testdata/field/remarks.toml").unwrap()).unwrap();
+    let allowed: Allowed = toml::from_str(&fs::read_to_string("testdata/cases/remarks.toml").unwrap()).unwrap();
     let entries = || allowed.settled.iter().chain(&allowed.limits);
     for doubt in allowed.limits.iter().filter_map(|entry| Doubt::find(entry)) {
         assert_eq!(doubt.answer(), None, "{} is a question", doubt.id());
     }
 
-    let folders = fs::read_dir("testdata/field").unwrap().map(|entry| entry.unwrap().path());
-    // The inputs of `resources` are large, and say the same as small ones.
-    let topics = folders.filter(|path| path.join("cases.json").is_file() && !path.ends_with("resources"));
+    let lists = crate::kit::files_of_type("testdata/cases", "json").into_iter().filter(|of| of.ends_with("cases.json"));
+    let folders = lists.map(|list| list.parent().unwrap().strip_prefix("testdata/cases").unwrap().to_owned());
+    // The inputs of `memory-limit` are large, and say the same as small ones.
+    let topics = folders.filter(|topic| !topic.ends_with("memory-limit"));
     let (mut passes, mut unlisted) = (0, BTreeSet::new());
-    for topic in topics.map(|path| path.file_name().unwrap().to_str().unwrap().to_owned()) {
+    for topic in topics.map(|path| path.to_str().unwrap().replace('\\', "/")) {
         let (folder, cases) = cases(&topic);
         for mut case in cases.into_iter().filter(may_pass) {
             case.args.splice(1..1, ["--report".to_owned(), "json=remarks.json".to_owned()]);

@@ -49,7 +49,7 @@ fn assert_levels_by_folder(root: &Path) {
 
 #[test]
 fn weak_levels_are_told_apart_in_every_format_without_times() {
-    let root = Path::new("testdata/isolation/levels");
+    let root = Path::new("testdata/histories/isolation/levels");
     assert_levels_by_folder(root);
     for file in files_below(root) {
         let format = formats::recognise(&fs::read(&file).unwrap()).unwrap().entry.id;
@@ -125,9 +125,12 @@ fn recorded_histories_violate_the_levels_that_isovista_reports() {
 /// Neither of the two logs violates a level alone.
 #[test]
 fn the_logs_of_cobras_clients_are_one_history() {
-    let data = pipeline::read(&Inputs::new(["testdata/isolation/cobra"]), &Context::default());
+    let data = pipeline::read(&Inputs::new(["testdata/histories/isolation/cobra"]), &Context::default());
     let [(_, history)] = &data.histories[..] else { panic!("{:?}", data.inputs) };
-    assert_eq!((history.len(), history.processes().len(), &*data.inputs[0].path), (2, 2, "testdata/isolation/cobra"));
+    assert_eq!(
+        (history.len(), history.processes().len(), &*data.inputs[0].path),
+        (2, 2, "testdata/histories/isolation/cobra")
+    );
     let query = Query::default();
     let prepared = prepare(history, &query).unwrap();
     let verdicts = ["strong-session-snapshot-isolation", "serializable"].map(|level| prepared.check(level).unwrap());
@@ -148,7 +151,7 @@ fn no_level_holds_without_a_response() {
 /// The same history in every format; AWDIT's and Plume's transactions have no times.
 #[test]
 fn formats_of_transactions_agree() {
-    let files = files_below("testdata/isolation/write-skew");
+    let files = files_below("testdata/histories/isolation/write-skew");
     let formats: Vec<&str> =
         files.iter().map(|file| formats::recognise(&fs::read(file).unwrap()).unwrap().entry.id).collect();
     assert_eq!(formats, ["awdit", "dbcop", "jepsen-edn", "jepsen-json", "plume"]);

@@ -25,7 +25,7 @@ fn verdict(path: &Path, model: &str) -> &'static str {
 fn histories_get_the_verdicts_that_they_are_named_after() {
     for (model, extension) in [("cas-register", "log"), ("kv", "txt")] {
         for expected in ["holds", "violated"] {
-            let path = format!("testdata/histories/{model}/{expected}.{extension}");
+            let path = format!("testdata/histories/generated/{model}/{expected}.{extension}");
             assert_eq!(verdict(Path::new(&path), model), expected, "{path}");
         }
     }
@@ -199,13 +199,13 @@ fn every_model_decides_its_example() {
 
 #[test]
 fn every_format_that_writes_reads_back_what_it_wrote() {
-    let sample = fs::read("testdata/otlp/sample.jsonl").unwrap();
+    let sample = fs::read("testdata/traces/otlp/sample.jsonl").unwrap();
     let spans = decoded("otlp-json", sample).spans.finish();
     let json = |reading: Reading| {
         let bytes = encoded("otlp-json", &reading.spans.finish());
         String::from_utf8(bytes).unwrap()
     };
-    let expected = json(decoded("otlp-json", fs::read("testdata/otlp/sample.jsonl").unwrap()));
+    let expected = json(decoded("otlp-json", fs::read("testdata/traces/otlp/sample.jsonl").unwrap()));
     let writers = formats::ALL.iter().filter(|format| matches!(format.writes, formats::Writes::Spans(_)));
     for format in writers.filter(|format| format.loses.is_empty()) {
         let bytes = encoded(format.entry.id, &spans);
@@ -223,7 +223,7 @@ fn every_format_that_writes_reads_back_what_it_wrote() {
 #[test]
 fn formats_that_lose_something_lose_nothing_that_they_can_hold() {
     let sources = [
-        ("otlp-json", fs::read("testdata/otlp/sample.jsonl").unwrap()),
+        ("otlp-json", fs::read("testdata/traces/otlp/sample.jsonl").unwrap()),
         ("otlp-json", zstd::decode_all(fs::File::open("testdata/normal/rides.jsonl.zst").unwrap()).unwrap()),
     ];
     for format in formats::ALL
@@ -271,10 +271,10 @@ fn examples_of_formats_are_recognised_and_read() {
     }
 }
 
-/// Compares each trace in `testdata/exact` with its expected order; `UPDATE=1 cargo test exact` writes the orders.
+/// Compares each trace in `testdata/traces/exact-events` with its expected order; `UPDATE=1 cargo test exact` writes the orders.
 #[test]
 fn exact_events_give_the_order_that_they_state() {
-    let traces = files_of_type("testdata/exact", "jsonl");
+    let traces = files_of_type("testdata/traces/exact-events", "jsonl");
     assert!(!traces.is_empty());
     let origin = regex::Regex::new(r#"(?m),"trace_id":.*\}$"#).unwrap();
     for path in traces {
@@ -303,16 +303,16 @@ fn reports_follow_their_schema_and_can_be_read_again() {
     let schema: Value = serde_json::from_str(&report::schema()).unwrap();
     let schema = jsonschema::validator_for(&schema).unwrap();
     for arguments in [
-        &["check", "testdata/histories"][..],
+        &["check", "testdata/histories/generated"][..],
         &["check", "testdata/cli/input/broken.jsonl"],
         &["analyze", "testdata/normal/rides.jsonl.zst"],
-        &["analyze", "testdata/otlp", "testdata/cli/input/errors.json", "--fail-on", "low"],
-        &["analyze", "testdata/exact"],
-        &["analyze", "testdata/otlp", "testdata/cli/input/orphan.json", "--trace-id", "1"],
+        &["analyze", "testdata/traces/otlp", "testdata/cli/input/errors.json", "--fail-on", "low"],
+        &["analyze", "testdata/traces/exact-events"],
+        &["analyze", "testdata/traces/otlp", "testdata/cli/input/orphan.json", "--trace-id", "1"],
         &["order", "testdata/normal/rides.jsonl.zst", "--from", "a287519f", "--to", "a287519f"],
         &["order", "testdata/cli/input/steps.json", "--from", "b", "--to", "c"],
-        &["order", "testdata/exact/restart.jsonl", "--concurrent-with", "0000000000000004"],
-        &["analyze", "testdata/otlp", "--trace-id", "5b8efff798038103d269b633813fc60c", "--service", "checkout"],
+        &["order", "testdata/traces/exact-events/restart.jsonl", "--concurrent-with", "0000000000000004"],
+        &["analyze", "testdata/traces/otlp", "--trace-id", "5b8efff798038103d269b633813fc60c", "--service", "checkout"],
         &["analyze", "testdata/cli/input/nothing.json", "no-such-file"],
         &["gate", "--config", "testdata/gate/violated.toml"],
         &["gate", "--config", "testdata/gate/unknown.toml"],

@@ -1,6 +1,7 @@
 //! `causet check`: from histories and spans to verdicts and counterexamples.
 
 mod bounded_reads;
+mod cases;
 mod certificates;
 mod conclusions;
 mod conventions;

@@ -6,7 +6,7 @@ const CONFIGURATION: &str = "[extract]\nrule-sets = ['database']\n\n[[check]]\nm
 
 /// One client falls silent, and a minute later another one misses its own write to `menu`.
 fn silent_for_a_minute() -> String {
-    std::fs::read_to_string("testdata/field/deployments/client-silent-for-a-minute.json").unwrap()
+    std::fs::read_to_string("testdata/cases/check/redis-deployments/client-silent-for-a-minute.json").unwrap()
 }
 
 #[test]
@@ -25,7 +25,8 @@ fn every_route_and_format_has_the_counterexample_the_client_and_the_option() {
 #[test]
 fn a_violation_of_another_key_does_not_hide_it() {
     // The same again on another key, an hour later, after all clients have ended.
-    let ended = std::fs::read_to_string("testdata/field/deployments/client-ended-a-minute-ago.json").unwrap();
+    let ended =
+        std::fs::read_to_string("testdata/cases/check/redis-deployments/client-ended-a-minute-ago.json").unwrap();
     let mut later: serde_json::Value =
         serde_json::from_str(&ended.replace("menu", "cart").replace("\"17900000", "\"17900036")).unwrap();
     for resource in later["resourceSpans"].as_array_mut().unwrap() {

@@ -72,8 +72,8 @@ fn a_file_without_a_subcommand_gets_the_one_for_its_content() {
     let desk = Desk::new();
     // The names point the wrong way.
     desk.copy("testdata/cli/input/register.jsonl", "out/traces.jsonl");
-    desk.copy("testdata/demo/deposits.otlp.zst", "out/history.edn");
-    desk.copy("testdata/demo/deposits.otlp.zst", "store/a");
+    desk.copy("testdata/recordings/demo/deposits.otlp.zst", "out/history.edn");
+    desk.copy("testdata/recordings/demo/deposits.otlp.zst", "store/a");
 
     for (input, verb, code) in [
         ("out/traces.jsonl", "check", 1),
@@ -164,7 +164,7 @@ fn each_command_of_the_demo_prints_what_the_demo_quotes() {
     assert_eq!(steps.len(), 8, "{demo}");
 
     let desk = Desk::new();
-    for sample in ["testdata/rides/locked-table.jsonl.zst", "testdata/demo/deposits.otlp.zst"] {
+    for sample in ["testdata/rides/locked-table.jsonl.zst", "testdata/recordings/demo/deposits.otlp.zst"] {
         desk.copy(sample, sample);
     }
     for (DemoStep { title, commands, quotes }, code) in steps.iter().zip([1, 0, 0, 1, 1, 1, 0, 1]) {

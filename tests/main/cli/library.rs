@@ -44,7 +44,7 @@ fn every_stage_reports_progress() {
     let data = pipeline::read(&Inputs::new([rides]), &context);
     pipeline::analyze(&data, &AnalyzeOptions::default(), &context).unwrap();
     pipeline::convert(&data, causet_formats::by_id("dot").unwrap(), &[], || Ok(std::io::sink()), &context).unwrap();
-    pipeline::check_each(&Inputs::new(["testdata/histories/kv"]), &CheckOptions::default(), &context, |_| {});
+    pipeline::check_each(&Inputs::new(["testdata/histories/generated/kv"]), &CheckOptions::default(), &context, |_| {});
     let stages = std::mem::take(&mut *recorder.stages.lock().unwrap());
     let reading = format!("reading {rides}");
     let expected = [&*reading, "joining", "overview and findings", "writing dot"];
@@ -72,7 +72,7 @@ fn inputs() -> Vec<(&'static str, Vec<u8>)> {
     let more = pipeline::read(&more, &Context::default());
     // An exporter's file, with all after its header lines repeated to a megabyte.
     let repeated = |name: &str, header: usize| {
-        let text = std::fs::read_to_string(format!("testdata/exporters/{name}")).unwrap();
+        let text = std::fs::read_to_string(format!("testdata/traces/exporters/{name}")).unwrap();
         let text = text.replace("collector-1  | ", "");
         let (header, body) = text.split_at(text.split_inclusive('\n').take(header).map(str::len).sum());
         (header.to_owned() + &body.repeat((1 << 20) / body.len())).into_bytes()

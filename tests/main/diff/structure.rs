@@ -305,7 +305,7 @@ fn a_cache_with_many_misses_and_a_handler_that_seldom_succeeds() {
 fn forum_with_real_spans() {
     let desk = Desk::new();
     desk.write("causet.toml", "[analyze]");
-    desk.copy("testdata/forum/base.otlp.zst", "base");
+    desk.copy("testdata/recordings/forum/base.otlp.zst", "base");
     desk.run("baseline structure base").exits(0).says("handlers");
 
     let changed = ["cache", "context", "double", "n1", "new", "noauth", "seq", "swallow", "swap"];
@@ -313,7 +313,7 @@ fn forum_with_real_spans() {
     let unchanged = (1..=14).map(|run| (format!("same{run}"), 0, 0));
     let busy = (1..=6).map(|run| (format!("busy{run}"), 3, 0));
     for (name, of_diff, of_gate) in crate::sample::one_in(5, unchanged.chain(busy).chain(changed)) {
-        desk.copy(format!("testdata/forum/{name}.otlp.zst"), "head");
+        desk.copy(format!("testdata/recordings/forum/{name}.otlp.zst"), "head");
         desk.run(DIFF).assert_exit(&[of_diff], &name);
         desk.run("gate head").assert_exit(&[of_gate], &name);
     }
@@ -336,7 +336,7 @@ fn the_counts_of_parts_merge_into_those_of_the_whole() {
     use causet_analyses::compare::structure::Structure;
     use causet_traces::calls::Family;
 
-    let bytes = fs::read("testdata/bookshop/retry-storm.otlp.zst").unwrap();
+    let bytes = fs::read("testdata/recordings/bookshop/retry-storm.otlp.zst").unwrap();
     let all = causet_pipeline::read_bytes("all", &bytes[..], &Default::default()).spans;
     let mut merged = Structure::default();
     for part in 0..3 {

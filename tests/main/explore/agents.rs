@@ -174,7 +174,7 @@ fn an_agent_compares_two_files_of_a_folder_and_finds_the_line_that_raised() {
     let desk = Desk::new();
     std::fs::create_dir_all(desk.join("runs")).unwrap();
     for file in ["runs/a.zst", "runs/b.zst"] {
-        desk.copy("testdata/field/browse/thrown.jsonl.zst", file);
+        desk.copy("testdata/cases/explore/selections/thrown.jsonl.zst", file);
     }
 
     let mut agent = Agent::start(&desk, "runs");

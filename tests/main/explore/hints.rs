@@ -332,13 +332,13 @@ mod printed {
 
     /// Files of `testdata`, and the names of their copies.
     const INPUTS: [(&str, &str); 7] = [
-        ("races/tutorial/racy.otlp.zst", "racy run.zst"),
-        ("races/tutorial/fixed.otlp.zst", "fixed.zst"),
-        ("bookshop/bad-sql.otlp.zst", "incident.zst"),
-        ("bookshop/reference.otlp.zst", "normal day.zst"),
-        ("otlp/sample.jsonl", "ann's.jsonl"),
+        ("recordings/races/tutorial/racy.otlp.zst", "racy run.zst"),
+        ("recordings/races/tutorial/fixed.otlp.zst", "fixed.zst"),
+        ("recordings/bookshop/bad-sql.otlp.zst", "incident.zst"),
+        ("recordings/bookshop/reference.otlp.zst", "normal day.zst"),
+        ("traces/otlp/sample.jsonl", "ann's.jsonl"),
         ("cli/input/operations.json", "operations.json"),
-        ("shiviz/token-ring.log", "ring.log"),
+        ("traces/shiviz/token-ring.log", "ring.log"),
     ];
 
     const STARTS: &[&str] = &[

@@ -2,6 +2,7 @@
 
 #[cfg(feature = "mcp")]
 mod agents;
+mod cases;
 mod guesses;
 mod hints;
 mod ids;

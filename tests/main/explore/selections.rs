@@ -7,8 +7,8 @@ use causet_pipeline::{self as pipeline, AnalyzeOptions, Context, Inputs, QueryOp
 use causet_report::outcome::Report;
 use serde_json::Value;
 
-const THROWN: &str = "testdata/field/browse/thrown.jsonl.zst";
-const ONE_SLOW: &str = "testdata/field/browse/one-slow.jsonl.zst";
+const THROWN: &str = "testdata/cases/explore/selections/thrown.jsonl.zst";
+const ONE_SLOW: &str = "testdata/cases/explore/selections/one-slow.jsonl.zst";
 
 fn query(path: &str, change: impl FnOnce(&mut QueryOptions)) -> Result<Report, String> {
     let (mut options, context) = (QueryOptions::default(), Context::default());
@@ -24,7 +24,7 @@ fn copied(path: &str) -> Desk {
 
 #[test]
 fn second_questions() {
-    crate::kit::field::run("browse");
+    crate::kit::cases::run("explore/selections");
 }
 
 /// Each line has a search and the number of its traces. The page is tested with the same ones.
@@ -33,7 +33,7 @@ fn searches_find_the_same_traces_in_any_format() {
     let desk = copied(THROWN);
     desk.run("convert spans.zst --to parquet=spans.parquet").exits(0);
 
-    for line in std::fs::read_to_string("testdata/field/browse/searches.txt").unwrap().lines() {
+    for line in std::fs::read_to_string("testdata/cases/explore/selections/searches.txt").unwrap().lines() {
         let (traces, search) = line.split_once(' ').unwrap();
         for path in [THROWN, desk.join("spans.parquet").to_str().unwrap()] {
             let report = query(path, |options| options.filter.conditions.push(search.to_owned())).unwrap();

@@ -48,7 +48,7 @@ fn orders() -> Desk {
 
 #[test]
 fn searches_as_users_type_them() {
-    crate::kit::field::run("search");
+    crate::kit::cases::run("explore/search");
 }
 
 #[test]

@@ -346,7 +346,7 @@ fn operations_that_no_check_judges_are_told() {
 #[test]
 fn a_history_among_the_traces_never_passes() {
     let folder = Desk::new();
-    folder.copy("testdata/otlp/sample.jsonl", "a.jsonl");
+    folder.copy("testdata/traces/otlp/sample.jsonl", "a.jsonl");
     folder.copy("testdata/cli/input/register.jsonl", "h.jsonl");
     let text = "[traces]\ninputs = [\"*.jsonl\"]\nincomplete = \"warn\"\n[[expect]]\nthat = \"spans.count > 0\"\n";
     run(&["gate", "--config", &folder.write("causet.toml", text)]).exits(3).prints("[[check]]");

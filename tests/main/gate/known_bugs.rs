@@ -97,7 +97,7 @@ fn a_listing_has_the_anomalies_of_a_read() {
 fn what_accepted_an_unnamed_lost_update_still_does() {
     let suppression = "[[suppress]]\nrule = 'linearizable'\nanomaly = 'no-valid-order'\nreason = 'known'";
     let desk = Desk::with(&[("causet.toml", [CHECK, suppression].concat())]);
-    desk.copy("testdata/field/objects/if-match-ignored.jsonl", "h.jsonl");
+    desk.copy("testdata/cases/check/object-stores/if-match-ignored.jsonl", "h.jsonl");
     desk.run("gate").exits(0);
 }
 

@@ -1,6 +1,7 @@
 //! `causet gate`: its configuration, its rules, and what a baseline accepts.
 
 mod baselines;
+mod cases;
 mod configuration;
 mod coverage;
 mod doubts;

@@ -272,7 +272,7 @@ fn the_rules_of_the_manual_tell_the_shop_from_its_fixed_twin() {
             desk.write("causet.toml", format!("[[expect]]\n{}", rule.replace("db.statement", attribute)));
             for (twin, expected) in [("", 1), ("-fixed", 0)] {
                 let name = format!("{language}-{bug}{twin}.otlp.zst");
-                desk.copy(format!("testdata/races/shop/{name}"), &name);
+                desk.copy(format!("testdata/recordings/races/shop/{name}"), &name);
                 let ran = desk.run(&format!("gate {name}"));
                 ran.assert_exit(&[expected], &name);
                 assert!(!ran.text.contains("= 105"), "a parameter is private: {}", ran.text);

@@ -70,7 +70,8 @@ fn members_are_inputs_with_the_rules_of_a_folder() {
 
 #[test]
 fn a_jepsen_run_in_an_archive_is_one_history() {
-    let file = |name: &str| std::fs::read(format!("testdata/field/histories/store-folder/{name}")).unwrap();
+    let file =
+        |name: &str| std::fs::read(format!("testdata/cases/check/jepsen-histories/store-folder/{name}")).unwrap();
     let names = ["history.txt", "history.edn", "n1/db.log", "results.edn", "test.fressian"];
     let files = names.map(|name| (format!("store/register/1/{name}"), file(name)));
     let of_key =

@@ -4,7 +4,7 @@ use crate::kit::{Desk, Launch, Sketch, causet, decoded_spans, encoded, listing, 
 use causet_formats as formats;
 use std::fs;
 
-const ROTATED: &str = "testdata/collector/rotated";
+const ROTATED: &str = "testdata/traces/collector/rotated";
 
 /// The spans in a file, as OTLP/JSON.
 fn spans(path: &str) -> String {
@@ -15,9 +15,9 @@ fn spans(path: &str) -> String {
 
 #[test]
 fn each_way_of_writing_says_the_same() {
-    let json = spans("testdata/collector/json-zstd.frames");
+    let json = spans("testdata/traces/collector/json-zstd.frames");
     assert_eq!(json.matches("\"spanId\"").count(), 6);
-    assert_eq!(spans("testdata/collector/proto-zstd.frames"), json);
+    assert_eq!(spans("testdata/traces/collector/proto-zstd.frames"), json);
     // A folder, a glob, and the expanded glob, in either order.
     let files = listing(ROTATED);
     let named: Vec<&str> = files.iter().map(|path| path.to_str().unwrap()).collect();
@@ -47,7 +47,7 @@ fn rotated_files_are_inputs_of_their_own_in_the_order_of_their_writing() {
 
 #[test]
 fn a_compressed_message_may_be_cut_by_a_rotation_with_an_empty_file_between() {
-    let bytes = fs::read("testdata/collector/proto-zstd.frames").unwrap();
+    let bytes = fs::read("testdata/traces/collector/proto-zstd.frames").unwrap();
     for cut in [4, 113, 300, 500] {
         let folder = Desk::new();
         folder.write("t-2024-01-02T03-04-05.678.bin", &bytes[..cut]);

@@ -1,4 +1,4 @@
-//! One trace in the form of each exporter (`testdata/exporters`).
+//! One trace in the form of each exporter (`testdata/traces/exporters`).
 
 use super::{content, read};
 use crate::kit::listing;
@@ -34,8 +34,8 @@ fn essence(store: &SpanStore) -> Vec<String> {
 
 #[test]
 fn every_exporter_gives_the_spans_of_otlp() {
-    let expected = essence(&read(fs::read("testdata/exporters/python.binpb").unwrap()).spans);
-    let files = listing("testdata/exporters");
+    let expected = essence(&read(fs::read("testdata/traces/exporters/python.binpb").unwrap()).spans);
+    let files = listing("testdata/traces/exporters");
     assert!(expected.len() == 3 && files.len() >= 19);
     for path in files {
         let data = read(fs::read(&path).unwrap());

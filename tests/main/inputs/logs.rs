@@ -7,17 +7,17 @@ use std::fs;
 /// A clean file of each text format.
 fn clean_files() -> Vec<String> {
     let files = [
-        "testdata/isolation/write-skew/jepsen.edn",
-        "testdata/recorders/porcupine-operations.json",
-        "testdata/recorders/pandas.csv",
+        "testdata/histories/isolation/write-skew/jepsen.edn",
+        "testdata/histories/recorders/porcupine-operations.json",
+        "testdata/histories/recorders/pandas.csv",
         "testdata/gate/bad.jsonl",
-        "testdata/exporters/tempo-v1.json",
-        "testdata/exporters/go.json",
-        "testdata/exporters/clickhouse.tsv",
-        "testdata/field/input/t-python-console.json",
-        "testdata/field/input/node-console.txt",
-        "testdata/field/input/dotnet-console.txt",
-        "testdata/field/input/collector-debug.txt",
+        "testdata/traces/exporters/tempo-v1.json",
+        "testdata/traces/exporters/go.json",
+        "testdata/traces/exporters/clickhouse.tsv",
+        "testdata/cases/inputs/as-saved/t-python-console.json",
+        "testdata/cases/inputs/as-saved/node-console.txt",
+        "testdata/cases/inputs/as-saved/dotnet-console.txt",
+        "testdata/cases/inputs/as-saved/collector-debug.txt",
     ];
     files.iter().map(|path| fs::read_to_string(path).unwrap()).chain([STALE.to_owned()]).collect()
 }

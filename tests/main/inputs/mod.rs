@@ -6,6 +6,7 @@ mod as_saved;
 mod backend_server;
 #[cfg(feature = "backends")]
 mod backends;
+mod cases;
 mod collector_files;
 mod denied;
 mod envelopes;

@@ -375,7 +375,7 @@ fn an_error_in_the_place_of_a_page_is_a_gap() {
         }
     }
     let like_clickhouse = r#"{"TraceId":"b1","SpanId":"a1","SpanName":"GET","SpanKind":"Server","Timestamp":1790000000,"Duration":5,"StatusCode":"Ok","SpanAttributes":{}}"#;
-    let jaeger = format!("{}\n{}", errors[0], std::fs::read_to_string("testdata/jaeger/cycle.json").unwrap());
+    let jaeger = format!("{}\n{}", errors[0], std::fs::read_to_string("testdata/traces/jaeger/cycle.json").unwrap());
     for text in [
         jaeger,
         format!("{like_clickhouse}\nCode: 241. DB::Exception"),

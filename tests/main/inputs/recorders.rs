@@ -4,7 +4,7 @@ use super::{STALE, content, read};
 use crate::kit::{Desk, listing, run_in};
 use std::fs;
 
-const RECORDERS: &str = "testdata/recorders";
+const RECORDERS: &str = "testdata/histories/recorders";
 
 #[test]
 fn other_names_words_and_packagings_are_the_same_history() {
@@ -190,7 +190,7 @@ fn different_values_never_become_one_without_a_word() {
 
 #[test]
 fn the_styles_of_many_clients_have_their_verdicts_and_none_is_wrong_without_its_mapping() {
-    for style in crate::sample::one_in(5, listing("testdata/styles")) {
+    for style in crate::sample::one_in(5, listing("testdata/histories/styles")) {
         let options = fs::read_to_string(style.join("options")).unwrap();
         for (code, verdict) in [(0, "holds"), (1, "violated")] {
             let mut files =

@@ -14,7 +14,7 @@ fn read(format: &Format, bytes: impl Into<Vec<u8>>) -> Reading {
 
 /// A small file in each format that has spans.
 fn samples() -> Vec<(&'static Format, Vec<u8>)> {
-    let json = fs::read("testdata/otlp/sample.jsonl").unwrap();
+    let json = fs::read("testdata/traces/otlp/sample.jsonl").unwrap();
     let store = decoded("otlp-json", json).spans.finish();
     let writers = formats::ALL.iter().filter(|format| matches!(format.writes, formats::Writes::Spans(_)));
     writers.map(|format| (format, encoded(format.entry.id, &store))).collect()
@@ -36,7 +36,7 @@ fn cut_files_are_read_up_to_the_cut_and_say_so() {
 #[test]
 #[ignore = "slow"]
 fn damaged_exact_events_never_panic_and_have_an_order() {
-    let bytes = fs::read("testdata/exact/restart.jsonl").unwrap();
+    let bytes = fs::read("testdata/traces/exact-events/restart.jsonl").unwrap();
     for at in (0..bytes.len()).step_by(crate::stride()) {
         let mut bytes = bytes.clone();
         // A different digit causes the most damage.
@@ -294,8 +294,10 @@ fn empty_and_binary_inputs_are_of_no_format_or_of_no_content() {
 /// All real files, by the format that they are recognized as.
 fn real_files() -> Vec<(String, &'static Format, Vec<u8>)> {
     let mut found = Vec::new();
-    let ours = ["otlp", "jaeger", "zipkin", "shiviz", "collector", "exact", "histories", "isolation", "cli/input"];
-    let ours = ours.into_iter().chain(["exporters", "recorders"]);
+    let ours = ["otlp", "jaeger", "zipkin", "shiviz", "collector", "exact-events", "exporters"]
+        .map(|of| format!("traces/{of}"));
+    let histories = ["generated", "isolation", "recorders"].map(|of| format!("histories/{of}"));
+    let ours = ours.into_iter().chain(histories).chain(["cli/input".to_owned()]);
     let mut todo: Vec<_> = ours.map(|folder| std::path::Path::new("testdata").join(folder)).collect();
     let public = [
         "public/jaeger",
@@ -323,7 +325,7 @@ fn real_files() -> Vec<(String, &'static Format, Vec<u8>)> {
         ("node-console", "node.txt", "listening { port: 8080 }\n"),
         ("collector-debug", "collector-debug.txt", "collector-1  | "),
     ] {
-        let text = fs::read_to_string(format!("testdata/exporters/{name}")).unwrap().replace(other, "");
+        let text = fs::read_to_string(format!("testdata/traces/exporters/{name}")).unwrap().replace(other, "");
         found.push((name.to_owned(), formats::by_id(id).unwrap(), text.into_bytes()));
     }
     found.extend(

@@ -33,7 +33,7 @@ fn as_otlp(store: &SpanStore) -> Value {
 
 #[test]
 fn the_first_child_of_reference_is_the_parent_and_the_others_are_links() {
-    let store = whole("testdata/jaeger/two-parents.json", "jaeger-json");
+    let store = whole("testdata/traces/jaeger/two-parents.json", "jaeger-json");
     let merge = store.span(4);
     assert_eq!((merge.name_text(), merge.parent()), ("merge counts", 0xb2));
     let links = merge.links().map(|link| {
@@ -56,7 +56,7 @@ fn broken_references_of_jaeger_are_read_and_reported() {
         ("cycle", &[0xc1, 0xa1, 0xb1], &[("cycle", 3), ("no-root", 1)]),
         ("missing-parents", &[0, 0xa2, 0xb1, 0xb1, 0xa3], &[("missing-parent", 2)]),
     ] {
-        let store = whole(format!("testdata/jaeger/{file}.json"), "jaeger-json");
+        let store = whole(format!("testdata/traces/jaeger/{file}.json"), "jaeger-json");
         assert_eq!(store.iter().map(|span| span.parent()).collect::<Vec<_>>(), parents, "{file}");
         assert_eq!(problems(&store), expected, "{file}");
     }
@@ -78,7 +78,7 @@ fn tags_logs_and_processes_of_jaeger_become_fields_of_otlp() {
             "status": {"message": "lock timeout", "code": 2},
         }]}],
     }]});
-    assert_eq!(as_otlp(&whole("testdata/jaeger/query-api.json", "jaeger-json")), expected);
+    assert_eq!(as_otlp(&whole("testdata/traces/jaeger/query-api.json", "jaeger-json")), expected);
 }
 
 #[test]
@@ -91,7 +91,7 @@ fn endpoints_annotations_and_short_ids_of_zipkin_become_fields_of_otlp() {
         "events": [{"timeUnixNano": "1767225600004000000", "name": "acknowledged"}],
         "status": {},
     }]);
-    let found = &as_otlp(&whole("testdata/zipkin/consumer.json", "zipkin-json"))["resourceSpans"][0];
+    let found = &as_otlp(&whole("testdata/traces/zipkin/consumer.json", "zipkin-json"))["resourceSpans"][0];
     assert_eq!(found["resource"]["attributes"][0], attribute("service.name", "mail"));
     assert_eq!(found["scopeSpans"][0]["spans"], expected);
 }
@@ -99,7 +99,7 @@ fn endpoints_annotations_and_short_ids_of_zipkin_become_fields_of_otlp() {
 /// The client and the server of a call report the same span id, and the server's clock is ahead.
 #[test]
 fn a_shared_span_of_zipkin_becomes_a_client_and_a_server() {
-    let store = whole("testdata/zipkin/both-sides.json", "zipkin-json");
+    let store = whole("testdata/traces/zipkin/both-sides.json", "zipkin-json");
     let find = |service: &str, name: &str| {
         store.iter().find(|span| (span.service_text(), span.name_text()) == (service, name)).unwrap()
     };
@@ -131,7 +131,7 @@ fn the_clocks_of_a_log_give_its_order_in_every_layout() {
         ("with-regex", 1, (2, 6), &with_regex),
         ("executions", 3, (6, 9), &executions),
     ] {
-        let store = whole(format!("testdata/shiviz/{file}.log"), "shiviz");
+        let store = whole(format!("testdata/traces/shiviz/{file}.log"), "shiviz");
         assert_eq!((store.traces().len(), count_spans_and_events(&store)), (traces, counts), "{file}");
         let order = ExactOrder::new(&store).unwrap();
         assert_eq!(disagreements(&order, &store), [], "{file}");
@@ -226,7 +226,7 @@ fn a_log_of_another_layout_needs_its_regex() {
         count_spans_and_events(&reading.spans.finish())
     };
     let regex = r"^DEBUG \[ring/(?<host>\w+)\] (?<clock>\{.*?\}) (?<event>.*)$";
-    assert_eq!(read_with(Path::new("testdata/shiviz/token-ring.log"), regex), (3, 10));
+    assert_eq!(read_with(Path::new("testdata/traces/shiviz/token-ring.log"), regex), (3, 10));
     let Some(path) = public_data::path("public/shiviz/reliable-broadcast.log") else { return };
     assert_eq!(read_with(&path, r"^\[INFO\] .*/user/(?<host>\w+)\] (?<clock>\{.*?\}) (?<event>.*)$"), (3, 21));
 }

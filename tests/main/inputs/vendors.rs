@@ -234,7 +234,7 @@ fn a_chrome_event_is_read_alike_wherever_it_stands() {
 
 #[test]
 fn a_timeline_that_was_converted_has_its_ids_and_times() {
-    let original = read(std::fs::read("testdata/field/sources/flag.csv").unwrap());
+    let original = read(std::fs::read("testdata/cases/inputs/store-exports/flag.csv").unwrap());
     let timeline = encoded("perfetto", &original.spans);
     let facts = |data: &Data| {
         let of = |span: causet_traces::store::StoredSpan<'_>| {

@@ -118,7 +118,7 @@ fn overlapping_calls_of_a_client_are_kept_and_accuse_no_correct_store() {
 
 #[test]
 fn histories_of_homemade_recorders() {
-    crate::kit::field::run("homemade");
+    crate::kit::cases::run("check/unchecked-operations");
 }
 
 #[test]
@@ -144,8 +144,9 @@ fn init_names_the_columns_of_a_table_without_span_ids() {
 #[test]
 fn a_default_process_turns_no_operation_into_a_marker() {
     let desk = Desk::new();
-    desk.copy("testdata/field/homemade/marker-line-as-nemesis.toml", "causet.toml");
-    let valid = std::fs::read_to_string("testdata/field/homemade/marker-line-as-nemesis.jsonl").unwrap();
+    desk.copy("testdata/cases/check/unchecked-operations/marker-line-as-nemesis.toml", "causet.toml");
+    let valid =
+        std::fs::read_to_string("testdata/cases/check/unchecked-operations/marker-line-as-nemesis.jsonl").unwrap();
     desk.write("h", valid + r#"{"type":"ok","f":"read","value":7}"#);
     desk.run("check h").exits(3).says("has no process");
 }

@@ -2,6 +2,7 @@
 
 mod any_memory;
 mod before;
+mod cases;
 mod every_operation;
 mod lost_data;
 mod monotonic;

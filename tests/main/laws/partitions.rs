@@ -64,7 +64,7 @@ fn differences(found: &Value, expected: &Value, path: &str, all: &mut Vec<String
 #[test]
 fn the_report_is_that_from_memory_and_no_file_stays() {
     let (folder, context) = (Desk::new(), Context::default());
-    let [good, bad] = ["reference", "bad-sql"].map(|name| format!("testdata/bookshop/{name}.otlp.zst"));
+    let [good, bad] = ["reference", "bad-sql"].map(|name| format!("testdata/recordings/bookshop/{name}.otlp.zst"));
     let rides = "testdata/normal/rides.jsonl.zst".to_owned();
     let whole = [(vec![rides], vec![]), (vec![bad.clone(), good.clone()], vec![]), (vec![bad.clone()], vec![good])];
     let copies = Desk::new();
@@ -227,7 +227,7 @@ fn a_gate_has_the_answers_from_memory() {
     assert!(without_space.errors[0].message.contains("set TMPDIR"));
     assert_ne!(without_space.answer(), Some(Answer::Holds));
     // The traces are only searched for operations that no check covers.
-    folder.copy("testdata/histories/cas-register/holds.log", "history");
+    folder.copy("testdata/histories/generated/cas-register/holds.log", "history");
     let plan = "[traces]\ninputs = 'data'\n[[check]]\ninputs = 'history'\nmodel = 'cas-register'".to_owned();
     let plan = Plan::new(causet_gate::config::parse(&folder.join("causet.toml"), plan).unwrap()).unwrap();
     for (spill, errors) in [(folder.to_path_buf(), 0), (folder.join("missing"), 1)] {
@@ -238,8 +238,8 @@ fn a_gate_has_the_answers_from_memory() {
 #[test]
 fn a_diff_has_the_changes_from_memory_however_small_its_sample() {
     let (folder, context) = (Desk::new(), Context::default());
-    let base = ["testdata/bookshop/reference.otlp.zst".to_owned()];
-    let head = Inputs::new(["testdata/bookshop/bad-sql.otlp.zst"]);
+    let base = ["testdata/recordings/bookshop/reference.otlp.zst".to_owned()];
+    let head = Inputs::new(["testdata/recordings/bookshop/bad-sql.otlp.zst"]);
     let [old, new] = [&Inputs::new(&base), &head].map(|inputs| pipeline::read(inputs, &context));
     let expected = pipeline::diff(&old, &new, Some(Severity::Medium), &context);
     let with = |sample_spans| {
@@ -266,7 +266,7 @@ fn a_diff_has_the_changes_from_memory_however_small_its_sample() {
 #[test]
 fn pieces_are_converted_to_the_same_spans() {
     let (folder, context) = (Desk::new(), Context::default());
-    let inputs = Inputs::new(["testdata/bookshop/reference.otlp.zst", "testdata/otlp/sample.jsonl"]);
+    let inputs = Inputs::new(["testdata/recordings/bookshop/reference.otlp.zst", "testdata/traces/otlp/sample.jsonl"]);
     let whole = pipeline::read(&inputs, &context);
     let targets =
         ["otlp-json", "otlp-proto", "parquet", "zipkin-json"].map(|id| (by_id(id).unwrap(), Some(folder.join(id))));
@@ -288,7 +288,7 @@ fn pieces_are_converted_to_the_same_spans() {
 #[test]
 fn a_diff_within_one_input_is_that_from_memory() {
     let (folder, context) = (Desk::new(), Context::default());
-    let inputs = Inputs::new(["testdata/bookshop/bad-sql.otlp.zst"]);
+    let inputs = Inputs::new(["testdata/recordings/bookshop/bad-sql.otlp.zst"]);
     let data = pipeline::read(&inputs, &context);
     let by = Division { key: "exact:http.request.method".to_owned(), values: Some(["GET", "POST"].map(str::to_owned)) };
     let [period, _, window, of_service] = filters();
@@ -309,7 +309,7 @@ fn a_diff_within_one_input_is_that_from_memory() {
 #[test]
 fn a_selection_that_does_not_fit_is_converted_in_partitions() {
     let (folder, context) = (Desk::new(), Context::default());
-    let (inputs, [_, filter, ..]) = (Inputs::new(["testdata/bookshop/bad-sql.otlp.zst"]), filters());
+    let (inputs, [_, filter, ..]) = (Inputs::new(["testdata/recordings/bookshop/bad-sql.otlp.zst"]), filters());
     let read =
         |fitting_spans| pipeline::read_if_fitting(&inputs, &filter, false, Scale { fitting_spans, ..TINY }, &context);
     let expected = pipeline::read_selected(&inputs, &filter, false, TINY, &context).spans;

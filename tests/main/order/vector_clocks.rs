@@ -101,9 +101,9 @@ fn exported_events_name_their_spans_and_keep_the_certain_order() {
 
 #[test]
 fn order_reports_the_exported_clocks_of_exact_events() {
-    let exported = run("convert testdata/exact/restart.jsonl --to causal-jsonl").stdout;
+    let exported = run("convert testdata/traces/exact-events/restart.jsonl --to causal-jsonl").stdout;
     let exported: Vec<Value> = exported.lines().map(|line| serde_json::from_str(line).unwrap()).collect();
-    let report = run("order testdata/exact/restart.jsonl --from 1 --to 4 --report json").json();
+    let report = run("order testdata/traces/exact-events/restart.jsonl --from 1 --to 4 --report json").json();
 
     let clocks = report["vector_clocks"]["events"].as_array().unwrap();
     assert!(clocks.len() >= 2);

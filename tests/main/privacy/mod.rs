@@ -1,5 +1,6 @@
 //! Private values stay out of reports, and files with them stay private.
 
+mod cases;
 mod credentials;
 #[cfg(unix)]
 mod file_modes;

@@ -167,8 +167,8 @@ fn what_is_not_known_to_be_harmless_is_hidden() {
 #[test]
 fn why_redacts_a_name_before_it_shortens_it() {
     let desk = Desk::new();
-    desk.copy("testdata/why", "recorded");
-    desk.copy("testdata/why/history.jsonl", "run/history.jsonl");
+    desk.copy("testdata/runs/stale-read", "recorded");
+    desk.copy("testdata/runs/stale-read/history.jsonl", "run/history.jsonl");
     desk.run("convert recorded/traces.otlp.jsonl.zst --to otlp-json=plain.jsonl").exits(0);
 
     // Either end of the name has a part of the password, without the characters that mark it as one.

@@ -37,7 +37,7 @@ impl Machine {
             "docs/reference/a",
             "integrations/node/a",
             "integrations/python/src/a",
-            "testdata/demo/a",
+            "testdata/recordings/demo/a",
             "testdata/rides/a",
         ] {
             machine.write(&format!("source/{file}"), "");

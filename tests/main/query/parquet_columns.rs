@@ -85,7 +85,7 @@ fn a_file_is_read_whole_unless_its_notes_are_about_exactly_its_spans() {
         ("duplicates", encode(&spans(60, twice), 0).unwrap()),
         ("repaired", encode(&spans(60, cut_id), 0).unwrap()),
         ("released", stored("testdata/released/94338fa/stored/traces.parquet")),
-        ("rewritten", stored("testdata/field/input/pandas2.parquet")),
+        ("rewritten", stored("testdata/cases/inputs/as-saved/pandas2.parquet")),
     ] {
         assert!(!has_outlines(&file, false), "{name}");
         assert_same_answers(name, &file, &["failed or not failed"]);

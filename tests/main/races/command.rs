@@ -8,11 +8,11 @@ use std::path::Path;
 fn project() -> Desk {
     let folder = Desk::new();
     for (name, recording) in [
-        ("observed", "races/tutorial/racy.otlp.zst"),
-        ("fixed", "races/tutorial/fixed.otlp.zst"),
-        ("possible", "races/oscar/more-profile.otlp.zst"),
-        ("serial", "races/oscar/serial.otlp.zst"),
-        ("redacted", "races/shop/python-stale-cache-fixed.otlp.zst"),
+        ("observed", "recordings/races/tutorial/racy.otlp.zst"),
+        ("fixed", "recordings/races/tutorial/fixed.otlp.zst"),
+        ("possible", "recordings/races/oscar/more-profile.otlp.zst"),
+        ("serial", "recordings/races/oscar/serial.otlp.zst"),
+        ("redacted", "recordings/races/shop/python-stale-cache-fixed.otlp.zst"),
         ("unrelated", "gate/bad.jsonl"),
     ] {
         folder.copy(Path::new("testdata").join(recording), name);
@@ -53,7 +53,7 @@ fn certainty_decides_the_exit_code() {
 fn a_serialization_failure_shows_a_rollback_that_has_no_span() {
     let desk = Desk::new();
     for recording in ["oscar/more-signup-serializable", "flaskbb/two-replies-serializable"] {
-        desk.copy(format!("testdata/races/{recording}.otlp.zst"), "spans");
+        desk.copy(format!("testdata/recordings/races/{recording}.otlp.zst"), "spans");
         desk.run("races spans").exits(0).says("taken as rolled back");
     }
 }
@@ -149,8 +149,8 @@ fn a_report_begins_with_the_level_if_that_decides_it() {
     let project = project();
     for file in [
         "released/c46daca/stored/races/mysql.jsonl",
-        "races/stacks/mysql2-server-read-committed-correct.otlp.zst",
-        "races/stacks/mysql2-snapshot-racy.otlp.zst",
+        "recordings/races/stacks/mysql2-server-read-committed-correct.otlp.zst",
+        "recordings/races/stacks/mysql2-snapshot-racy.otlp.zst",
     ] {
         project.copy(Path::new("testdata").join(file), "locked");
         project.write("causet.toml", "[races]\n");
@@ -169,6 +169,6 @@ fn a_report_begins_with_the_level_if_that_decides_it() {
     }
 
     // Without a lock, the requests race at any level.
-    project.copy("testdata/races/stacks/pymysql-balance-racy.otlp.zst", "unlocked");
+    project.copy("testdata/recordings/races/stacks/pymysql-balance-racy.otlp.zst", "unlocked");
     project.run("races unlocked --no-config").exits(3).omits("set `isolation");
 }

@@ -1,5 +1,6 @@
 //! `causet races`: on written schedules, on a model of a database, and on recordings of real applications.
 
+mod cases;
 mod command;
 mod model;
 mod recordings;

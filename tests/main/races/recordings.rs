@@ -17,10 +17,10 @@ fn is_about(race: &Race, table: &Value) -> bool {
 }
 
 fn score(set: &str) -> Score {
-    let truth = std::fs::read_to_string(format!("testdata/races/{set}/truth.json")).unwrap();
+    let truth = std::fs::read_to_string(format!("testdata/recordings/races/{set}/truth.json")).unwrap();
     let mut score = Score::default();
     for case in serde_json::from_str::<Vec<Value>>(&truth).unwrap() {
-        let path = format!("testdata/races/{set}/{}", case["file"].as_str().unwrap());
+        let path = format!("testdata/recordings/races/{set}/{}", case["file"].as_str().unwrap());
         let report = races(&Inputs::new([&path]), &RaceOptions::default(), &Context::default());
         assert_eq!(report.race_coverage.as_ref().unwrap().unparsed.is_empty(), !path.contains("mongoose"), "{path}");
 

@@ -1,4 +1,4 @@
-//! The schedules in `testdata/races/schedules.txt`, which describes its syntax.
+//! The schedules in `testdata/recordings/races/schedules.txt`, which describes its syntax.
 
 use super::{Span, search};
 use causet_report::outcome::{Answer, Coverage, Doubt, Race, Report};
@@ -31,7 +31,7 @@ fn describe(race: &Race) -> String {
 
 #[test]
 fn each_schedule_has_its_races() {
-    let file = std::fs::read_to_string("testdata/races/schedules.txt").unwrap();
+    let file = std::fs::read_to_string("testdata/recordings/races/schedules.txt").unwrap();
     let mut wrong = Vec::new();
     for paragraph in file.split("\n\n").skip(1) {
         let (title, rest) = paragraph.split_once('\n').unwrap();

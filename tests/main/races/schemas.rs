@@ -101,7 +101,8 @@ fn a_folder_is_applied_in_the_order_of_its_versions() {
         ("10_drop/up.sql", "DROP INDEX i", Some(1)),
     ] {
         folder.write(file, script);
-        let report = races(&Inputs::new(["testdata/field/transactions/insert.jsonl"]), &options, &Context::default());
+        let report =
+            races(&Inputs::new(["testdata/cases/races/transactions/insert.jsonl"]), &options, &Context::default());
         assert_eq!(report.races.map(|races| races.len()), predictions, "{file}");
     }
 }

@@ -10,7 +10,7 @@ use crate::kit::verdicts::{Facts, assert_kept, listed_facts};
 use crate::kit::{files_of_type, run_in};
 use causet_report::outcome::{Report, Severity};
 use std::collections::BTreeSet;
-use std::path::Path;
+use std::path::{Path, PathBuf};
 
 /// Each folder of recordings, with one of normal operation.
 const FOLDERS: [(&str, &str); 4] = [
@@ -19,6 +19,18 @@ const FOLDERS: [(&str, &str); 4] = [
     ("normal", "normal/rides.jsonl.zst"),
     ("rides", "normal/rides.jsonl.zst"),
 ];
+
+/// The release had these folders at the top of `testdata`, and its verdicts name them so.
+const IN_RECORDINGS: [&str; 3] = ["bookshop", "incidents", "races"];
+
+/// A command or a path of the release, with the paths of this checkout.
+fn located(command: &str) -> String {
+    let locate = |word: &str| {
+        let is_moved = word.split_once('/').is_some_and(|(folder, _)| IN_RECORDINGS.contains(&folder));
+        if is_moved { format!("recordings/{word}") } else { word.to_owned() }
+    };
+    Vec::from_iter(command.split(' ').map(locate)).join(" ")
+}
 
 /// The result of a command with `--fail-on medium`.
 pub(crate) struct Judgment {
@@ -41,7 +53,7 @@ impl Judgment {
 
 fn facts(command: &str) -> Facts {
     let config = if command.starts_with("gate") { "--config released/verdicts.toml" } else { "--no-config" };
-    let judgment = Judgment::of(Path::new("testdata"), &format!("{command} {config}"));
+    let judgment = Judgment::of(Path::new("testdata"), &format!("{} {config}", located(command)));
 
     let mut facts = BTreeSet::from([format!("exit={}", judgment.exit_code)]);
     facts.extend(judgment.severity().map(|severity| format!("worst={severity}")));
@@ -51,10 +63,11 @@ fn facts(command: &str) -> Facts {
     facts
 }
 
-/// The recordings in a folder and below it. All paths are relative to `testdata`.
+/// The recordings in a folder and below it, as the release names them.
 fn recordings(folder: &str) -> Vec<String> {
-    let files = files_of_type(Path::new("testdata").join(folder), "zst");
-    files.iter().map(|file| file.strip_prefix("testdata").unwrap().to_str().unwrap().replace('\\', "/")).collect()
+    let root = Path::new("testdata").join(located(&format!("{folder}/")));
+    let named = |file: &PathBuf| format!("{folder}/{}", file.strip_prefix(&root).unwrap().display()).replace('\\', "/");
+    files_of_type(&root, "zst").iter().map(named).collect()
 }
 
 #[test]
@@ -73,7 +86,7 @@ fn recordings_keep_their_verdicts_unless_a_correction_says_why() {
 fn races_keep_their_fingerprints_and_certainties() {
     let files = recordings("races").into_iter().chain(["released/c46daca/stored/races/mysql.jsonl".to_owned()]);
     assert_kept("races.txt", files.map(|file| format!("races {file}")), 23, |command| {
-        let ran = run_in("testdata", &format!("{command} --no-config --json --limit 0"));
+        let ran = run_in("testdata", &format!("{} --no-config --json --limit 0", located(command)));
         listed_facts(Some(ran.code), ran.json()["races"].as_array().expect(command), "certainty")
     });
 }

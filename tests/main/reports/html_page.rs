@@ -67,7 +67,7 @@ fn verify_register(history: &Value) -> bool {
 
 #[test]
 fn the_states_on_the_page_are_those_of_a_valid_order() {
-    let mut folders = vec![PathBuf::from("testdata/histories/cas-register")];
+    let mut folders = vec![PathBuf::from("testdata/histories/generated/cas-register")];
     folders.extend(crate::public_data::path("histories/etcd"));
     for folder in folders {
         let arguments = ["check", folder.to_str().unwrap(), "--model", "cas-register"];
@@ -167,7 +167,7 @@ fn a_history_that_does_not_fit_is_cut_around_its_counterexample() {
 
 #[test]
 fn the_page_has_the_traces_that_the_report_names_and_json_does_not() {
-    let arguments = ["analyze", "testdata/incidents/locked-table.jsonl.zst"];
+    let arguments = ["analyze", "testdata/recordings/incidents/locked-table.jsonl.zst"];
     let path = Desk::vacant("page.html");
     let json = report(&[&arguments[..], &["--report", &format!("html={}", path.display())]].concat(), "json");
     assert_eq!(json, report(&arguments, "json"));

@@ -13,10 +13,10 @@ const RUNS: [&[&str]; 8] = [
     &["gate", "--config", "testdata/gate/violated.toml"],
     &["gate", "--config", "testdata/gate/unknown.toml"],
     &["gate", "--config", "testdata/gate/empty.toml"],
-    &["check", "testdata/histories", "testdata/cli/input"],
-    &["analyze", "testdata/otlp", "testdata/cli/input/errors.json", "--fail-on", "low"],
+    &["check", "testdata/histories/generated", "testdata/cli/input"],
+    &["analyze", "testdata/traces/otlp", "testdata/cli/input/errors.json", "--fail-on", "low"],
     &["analyze", "testdata/cli/input/nothing.json", "no-such-file"],
-    &["analyze", "testdata/otlp/sample.jsonl", "--trace-id", "5b8efff798038103d269b633813fc60c", "--limit", "2"],
+    &["analyze", "testdata/traces/otlp/sample.jsonl", "--trace-id", "5b8efff798038103d269b633813fc60c", "--limit", "2"],
 ];
 
 #[test]
@@ -140,7 +140,7 @@ fn junit_is_what_its_schema_says() {
         text.contains("<failure type=\"violated\" message=\"no charge without a reservation: 1 of 3 traces"),
         "{text}"
     );
-    let text = report(&["check", "testdata/histories/kv/violated.txt", "--model", "kv"], "junit");
+    let text = report(&["check", "testdata/histories/generated/kv/violated.txt", "--model", "kv"], "junit");
     assert!(text.contains("violated.txt linearizable kv\" time="), "{text}");
     assert!(text.contains("message=\"lost write to &quot;fig&quot;: "), "{text}");
 }
@@ -206,7 +206,7 @@ fn the_page_fits_from_a_telephone_to_a_wall() {
     let measure = "<script>{const failed = [...document.querySelectorAll('.x + text')].map(x => x.getBoundingClientRect());\
                    top.document.title += ['', innerWidth, document.documentElement.scrollWidth, failed.length,\
                    Math.min(0, ...failed.map(x => x.left)), Math.max(0, ...failed.map(x => x.right))].join(' ')}</script></main>";
-    let runs = [&["check", "testdata/histories/kv", "--model", "kv"][..], RUNS[1], RUNS[5], RUNS[7]];
+    let runs = [&["check", "testdata/histories/generated/kv", "--model", "kv"][..], RUNS[1], RUNS[5], RUNS[7]];
     for (at, arguments) in runs.into_iter().enumerate() {
         // The page forbids other scripts than its own.
         let page = report(arguments, "html").replace("Content-Security-Policy", "x").replace("</main>", measure);
@@ -276,7 +276,7 @@ fn the_page_shows_the_trace_that_was_asked_for_and_every_picture_tells_the_filte
 /// Every format begins with the findings, the most severe first, and has no verdict unless one was requested.
 #[test]
 fn findings_lead_and_what_was_not_asked_has_no_verdict() {
-    let failing = ["analyze", "testdata/otlp/sample.jsonl"];
+    let failing = ["analyze", "testdata/traces/otlp/sample.jsonl"];
     let run = |more: &[&str], format: &str| report(&[&failing, more].concat(), format);
     let json: Value = serde_json::from_str(&run(&[], "json")).unwrap();
     let headline = json["headline"].as_str().unwrap();
@@ -290,7 +290,7 @@ fn findings_lead_and_what_was_not_asked_has_no_verdict() {
         "{page}"
     );
     assert!(run(&[], "github").contains(&format!("\n## causet analyze: {headline}\n")));
-    assert!(run(&[], "github").starts_with("::error file=testdata/otlp/sample.jsonl,line="));
+    assert!(run(&[], "github").starts_with("::error file=testdata/traces/otlp/sample.jsonl,line="));
     assert!(run(&[], "junit").contains(&format!("<property name=\"summary\" value=\"{headline}\"/>")));
     let sarif: Value = serde_json::from_str(&run(&[], "sarif")).unwrap();
     let log = &sarif["runs"][0];
@@ -343,7 +343,7 @@ fn names_and_messages_are_whole_unless_there_is_a_terminal() {
 #[test]
 fn no_limit_takes_a_finding_from_a_machine() {
     let run = |more: &[&str], format: &str| {
-        report(&[&["analyze", "testdata/otlp/sample.jsonl", "--fail-on", "low"], more].concat(), format)
+        report(&[&["analyze", "testdata/traces/otlp/sample.jsonl", "--fail-on", "low"], more].concat(), format)
     };
     let limit = &["--limit", "1"][..];
     for (format, mark) in [

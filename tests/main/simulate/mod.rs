@@ -1,5 +1,6 @@
 //! `causet simulate` and `causet play`: the built-in algorithms under faults.
 
+mod cases;
 mod commands;
 mod scripts;
 mod storms;

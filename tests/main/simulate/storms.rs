@@ -140,19 +140,19 @@ fn a_report_keeps_the_early_faults_of_a_planned_run() {
 fn the_bugs_that_storms_found_in_the_algorithms_stay_fixed() {
     for run_file in [
         // A follower's answer to a heartbeat of an earlier term confirmed the reads of the present one.
-        include_str!("../../../testdata/storms/cache-heartbeat-of-old-term.toml"),
+        include_str!("../../../testdata/runs/storms/cache-heartbeat-of-old-term.toml"),
         // An invariant judged the commits of a restarted server by the chain that it adopted after them.
-        include_str!("../../../testdata/storms/chain-commit-at-start.toml"),
+        include_str!("../../../testdata/runs/storms/chain-commit-at-start.toml"),
         // The leader of the configuration service made itself the tail, and then lost its copy in a crash.
-        include_str!("../../../testdata/storms/chain-copy-not-durable.toml"),
+        include_str!("../../../testdata/runs/storms/chain-copy-not-durable.toml"),
         // An invariant took the answer to an early copy of a read for the answer to a later copy.
-        include_str!("../../../testdata/storms/filestore-repeated-read.toml"),
+        include_str!("../../../testdata/runs/storms/filestore-repeated-read.toml"),
         // A new leader waited for the snapshot of a server that had lost it in a crash.
-        include_str!("../../../testdata/storms/multi-paxos-lost-snapshot.toml"),
+        include_str!("../../../testdata/runs/storms/multi-paxos-lost-snapshot.toml"),
         // A leader crashed after it had proposed an epoch, chose it again, and counted a follower's old answer.
-        include_str!("../../../testdata/storms/zab-epoch-chosen-twice.toml"),
+        include_str!("../../../testdata/runs/storms/zab-epoch-chosen-twice.toml"),
         // The answer to a retry had no position, so the client's next read went to a server without the write.
-        include_str!("../../../testdata/storms/zab-retried-write.toml"),
+        include_str!("../../../testdata/runs/storms/zab-retried-write.toml"),
     ] {
         let experiment = files::read_run_file(run_file, algorithms::by_id).unwrap();
         let (_, judgement) = lab::perform(&experiment, Recording::History, Shrink::Off);

@@ -1,4 +1,5 @@
 //! `causet check` with other processes, or against the clock.
 
+mod cases;
 #[cfg(unix)]
 mod own_models;

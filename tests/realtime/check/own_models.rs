@@ -48,7 +48,7 @@ fn verdicts_are_those_of_an_enumeration_of_all_orders() {
     skip_without!(&["python3"]);
     let folder = Desk::new();
     let mut oracle = isolated("python3");
-    oracle.args(["-B", "testdata/models/enumerate.py"]).arg(binary()).arg(&folder);
+    oracle.args(["-B", "testdata/programs/models/enumerate.py"]).arg(binary()).arg(&folder);
     oracle.arg(crate::sized(60, 1000).to_string()).ran().exits(0);
 }
 
@@ -325,7 +325,7 @@ fn a_run_is_checked_by_its_model_and_its_folder_runs_none() {
     skip_without!(&["python3"]);
     let model = format!("{TELLTALE}def step(state, op): return [] if op.output == state else [op.output]\n");
     let folder = Desk::with(&[("model.py", &model)]);
-    let node = Path::new(env!("CARGO_MANIFEST_DIR")).join("testdata/nodes/node.py");
+    let node = Path::new(env!("CARGO_MANIFEST_DIR")).join("testdata/programs/nodes/node.py");
     let mut command =
         causet("run --bin python3 --workload unique-ids --nodes 1 --duration 1s --out out --model model.py --");
     command.arg(node).args(["unique-ids", "memory"]).current_dir(&folder).ran().exits(0).prints("model.py");

@@ -270,11 +270,11 @@ fn files_of_others_are_never_changed_or_deleted() {
     let store = own.store(&own.bytes);
     Collector::start(&store, &[]).stop();
     let (archive, archived) = contents(&store).pop_first().unwrap();
-    let sample = Path::new("testdata/otlp/sample.jsonl");
+    let sample = Path::new("testdata/traces/otlp/sample.jsonl");
     let kinds = [
         ("otlp", fs::read(sample).unwrap()),
         ("otlp", convert(sample, "otlp-proto")),
-        ("otlp", fs::read("testdata/collector/proto-zstd.frames").unwrap()),
+        ("otlp", fs::read("testdata/traces/collector/proto-zstd.frames").unwrap()),
         ("otlp", Segment::unversioned().bytes),
         ("otlp", own.bytes),
         ("otlp", Vec::new()),
@@ -309,7 +309,7 @@ fn a_segment_is_not_given_up_for_a_parquet_file_that_only_has_its_name() {
     let segment = Segment::collected();
     let store = segment.store(&segment.bytes);
     let namesake = store.join(&segment.name).with_extension("parquet");
-    fs::write(namesake, convert(Path::new("testdata/otlp/sample.jsonl"), "parquet")).unwrap();
+    fs::write(namesake, convert(Path::new("testdata/traces/otlp/sample.jsonl"), "parquet")).unwrap();
     let before = contents(&store);
     Collector::start(&store, &[]).stop();
     assert!(contents(&store) == before);

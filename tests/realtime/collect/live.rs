@@ -170,7 +170,7 @@ fn keys_that_fail_together_get_one_summary_after_their_violations() {
 
 #[test]
 fn the_unknown_for_a_silent_client_shows_its_counterexample() {
-    let cases = Path::new(env!("CARGO_MANIFEST_DIR")).join("testdata/field/deployments");
+    let cases = Path::new(env!("CARGO_MANIFEST_DIR")).join("testdata/cases/check/redis-deployments");
     let mut command = causet("collect --property linearizable --model kv --max-delay 500ms");
     command.arg("--config").arg(cases.join("redis-rules.toml")).stdout(Stdio::piped());
     let mut collector = Collector::run(command);

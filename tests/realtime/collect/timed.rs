@@ -86,7 +86,7 @@ fn what_is_left_is_checked_in_the_end_or_counted() {
 
 #[test]
 fn a_run_fails_if_only_a_long_silence_excuses_its_lost_write() {
-    let cases = "testdata/field/deployments";
+    let cases = "testdata/cases/check/redis-deployments";
     let for_a_minute = std::fs::read_to_string(format!("{cases}/client-silent-for-a-minute.json")).unwrap();
     let for_ten_seconds = for_a_minute.replace("\"1790000000", "\"1790000050");
 
@@ -124,7 +124,7 @@ fn a_run_fails_if_only_a_long_silence_excuses_its_lost_write() {
 #[test]
 fn the_last_spans_of_a_killed_server_are_a_loss_in_the_live_check_too() {
     for (run, expected) in [("whole", "✓ holds"), ("stale", "✗ violated"), ("lost", "? unknown")] {
-        let spans = std::fs::read(format!("testdata/field/own-systems/killed-{run}.json")).unwrap();
+        let spans = std::fs::read(format!("testdata/cases/check/built-in-servers/killed-{run}.json")).unwrap();
         let mut collector = Collector::run(causet("collect --max-delay 1h --property linearizable --model kv"));
         assert!(matches!(collector.post("/v1/traces", "content-type: application/json\r\n", &spans), Some((200, ..))));
 

@@ -112,7 +112,8 @@ fn a_changed_call_is_in_the_markdown_with_the_command_that_accepts_it() {
     skip_without!(&["bash"]);
     let folder = project();
     for name in ["base", "dropped-call"] {
-        let recording = fs::File::open(format!("testdata/field/comparisons/production-test-{name}.json.zst")).unwrap();
+        let recording =
+            fs::File::open(format!("testdata/cases/diff/pairs-of-runs/production-test-{name}.json.zst")).unwrap();
         let lines = causet("convert -q - --to otlp-json").stdin(recording).ran().exits(0).text;
         let requests = lines.lines().map(|line| serde_json::from_str::<serde_json::Value>(line).unwrap());
         let groups: Vec<_> =

@@ -1,4 +1,5 @@
 //! `causet gate --run`, and the histories of a project.
 
+mod cases;
 pub(crate) mod commands;
 mod histories;

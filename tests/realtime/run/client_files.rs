@@ -15,10 +15,10 @@ def generate(random):
         yield 'add-and-get', None, random.randrange(1, 1000)
 ";
 
-/// A project whose client is a file of `testdata/clusters`, with some more lines.
+/// A project whose client is a file of `testdata/programs/clusters`, with some more lines.
 fn project(cluster: &str, file: &str, more: &str) -> Option<Project> {
     let project = Project::new(cluster, "file = 'client.py'")?;
-    project.write("client.py", &(fs::read_to_string(format!("testdata/clusters/{file}")).unwrap() + more));
+    project.write("client.py", &(fs::read_to_string(format!("testdata/programs/clusters/{file}")).unwrap() + more));
     Some(project)
 }
 
@@ -226,7 +226,7 @@ fn a_stopped_run_counts_no_outage_after_its_end() {
 #[test]
 fn a_silent_leader_command_and_an_overpaid_counter_do_not_pass() {
     if Project::new("", "").is_some() {
-        crate::kit::field::run("runs");
+        crate::kit::cases::run("run/cluster-files");
     }
 }
 

@@ -1,4 +1,4 @@
-//! `causet run NAME.toml`, on the small server in `testdata/clusters/`. `tests/clusters/run.sh` has real servers.
+//! `causet run NAME.toml`, on the small server in `testdata/programs/clusters/`. `tests/clusters/run.sh` has real servers.
 
 mod nodes;
 
@@ -29,7 +29,7 @@ impl Project {
         }
         let project = Self(Desk::new());
         for name in ["server.py", "client.py"] {
-            project.0.copy(Path::new("testdata/clusters").join(name), name);
+            project.0.copy(Path::new("testdata/programs/clusters").join(name), name);
         }
         project.write("store.toml", &format!("[cluster]\nstart-timeout = '2m'\n{cluster}\n[client]\n{client}\n"));
         Some(project)

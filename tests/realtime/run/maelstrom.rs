@@ -9,7 +9,7 @@ use std::net::TcpStream;
 use std::path::Path;
 use std::process::Command;
 
-const NODE: &str = concat!(env!("CARGO_MANIFEST_DIR"), "/testdata/nodes/node.py");
+const NODE: &str = concat!(env!("CARGO_MANIFEST_DIR"), "/testdata/programs/nodes/node.py");
 
 /// A test in a working folder, of a shell script. `$0` is the Python node.
 fn test(home: &Path, options: &str, script: &str) -> Command {

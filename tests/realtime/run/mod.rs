@@ -1,5 +1,6 @@
 //! `causet run` and `causet maelstrom`, on real processes.
 
+mod cases;
 #[cfg(target_os = "linux")]
 mod client_files;
 #[cfg(target_os = "linux")]

@@ -13,7 +13,7 @@ const INIT: &str = r#"read -r line; echo '{"src":"n1","dest":"c0","body":{"type"
 
 fn node(out: &Path, workload: &str, store: &str, options: &str) -> Command {
     let mut command = trial("run", out, &format!("--bin python3 --workload {workload} --seed 1 {options}"));
-    command.args(["--", "testdata/nodes/node.py", workload, store]);
+    command.args(["--", "testdata/programs/nodes/node.py", workload, store]);
     command
 }
 
@@ -329,7 +329,7 @@ fn a_fault_command_that_fails_ends_the_run() {
     let mut command =
         trial("run", &out, "--bin python3 --workload lin-kv --nodes 1 --duration 100s --fault-interval 100ms");
     let fault = "echo \"$CAUSET_FAULT_ROUND$CAUSET_PASSWORD\"; test $CAUSET_FAULT_ROUND -lt 3";
-    command.args(["--fault-command", fault, "--", "testdata/nodes/node.py", "lin-kv", "memory"]);
+    command.args(["--fault-command", fault, "--", "testdata/programs/nodes/node.py", "lin-kv", "memory"]);
     let report = finish(command.env("CAUSET_PASSWORD", "secret"), 2);
     assert_eq!(report["run"]["faults"].as_array().unwrap().len(), 3);
     assert!(report["errors"][0]["message"].as_str().unwrap().starts_with("--fault-command: exit status: 1"));

@@ -13,7 +13,7 @@ const POWER_LOSS: &str = "--nodes 1 --faults power-loss --duration 2s --op-timeo
 
 fn durable(out: &Path, way: &str, options: &str) -> Command {
     let mut command = trial("run", out, &format!("--bin python3 --workload lin-kv --seed 1 {options}"));
-    command.args(["--", "testdata/nodes/durable.py", way]);
+    command.args(["--", "testdata/programs/nodes/durable.py", way]);
     command
 }
 
@@ -76,7 +76,8 @@ fn a_crash_keeps_what_was_not_synced_and_a_disk_that_nobody_wrote_tests_nothing(
     assert_eq!(effects(&crashed), [("crash", true)]);
     if has_fuse() {
         let options = "--bin python3 --workload lin-kv --nodes 1 --faults power-loss --duration 2s --settle 2s";
-        let run = finish(trial("run", &out, options).args(["--", "testdata/nodes/node.py", "lin-kv", "lin-kv"]), 3);
+        let run =
+            finish(trial("run", &out, options).args(["--", "testdata/programs/nodes/node.py", "lin-kv", "lin-kv"]), 3);
         assert_eq!(effects(&run), [("power-loss", false)]);
     }
 }
@@ -89,7 +90,7 @@ fn only_the_node_sees_its_mount_and_it_ends_with_a_killed_run() {
     let out = Desk::new();
     let script = r#"grep -c ' - fuse causet ' /proc/self/mountinfo >&2; echo $$ >&2; exec python3 "$0" fsync"#;
     let mut command = trial("run", &out, "--bin sh --workload lin-kv --nodes 1 --faults power-loss --duration 10m");
-    let mut run = command.args(["--", "-c", script, "testdata/nodes/durable.py"]).spawn().unwrap();
+    let mut run = command.args(["--", "-c", script, "testdata/programs/nodes/durable.py"]).spawn().unwrap();
     let log = || fs::read_to_string(out.join("nodes/n1.log")).unwrap_or_default();
     until("the node has restarted", || log().lines().count() >= 4);
     let has_mount = |process: &str| {
@@ -128,7 +129,7 @@ fn a_power_loss_counts_although_most_proposals_store_nothing() {
 
 /// Replays six rounds of a write, a power loss and a read on a node of `crash_safety.py`.
 fn replay_losses(arguments: &[&str], has_seeds: bool, code: i32) -> Value {
-    let system = [&["--bin=python3", "--", "testdata/nodes/crash_safety.py"], arguments].concat();
+    let system = [&["--bin=python3", "--", "testdata/programs/nodes/crash_safety.py"], arguments].concat();
     let options = ["--workload=lin-kv", "--nodes=1", "--op-timeout=20s"];
     let mut schedule = format!("format = 1\nruns = 1\nsystem = {system:?}\noptions = {options:?}\n");
     for round in 1..=6 {
@@ -184,7 +185,7 @@ fn each_fault_of_the_network_is_seen_to_hit_messages() {
                    --duration 2s --settle 2s --rate 50 --op-timeout 20s";
     let out = Desk::new();
     let mut command = trial("run", &out, options);
-    let report = finish(command.args(["--", "testdata/nodes/node.py", "broadcast", "gossip"]), 0);
+    let report = finish(command.args(["--", "testdata/programs/nodes/node.py", "broadcast", "gossip"]), 0);
     assert_eq!(effects(&report), ["pause", "delay", "one-way", "bridge", "drop"].map(|kind| (kind, true)));
 }
 

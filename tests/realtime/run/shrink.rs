@@ -8,7 +8,7 @@ use std::path::Path;
 use std::process::Command;
 
 const HEAD: &str = r#"format = 1
-system = ["--bin=python3", "--", "testdata/nodes/node.py", "lin-kv", "memory"]
+system = ["--bin=python3", "--", "testdata/programs/nodes/node.py", "lin-kv", "memory"]
 options = ["--workload=lin-kv", "--nodes=1", "--op-timeout=20s"]
 runs = 2
 "#;
@@ -36,7 +36,7 @@ fn a_replay_keeps_the_order_of_its_steps_and_passes_with_a_corrected_node() {
     let violated = finish(&mut replay(&out, &file), 1);
     assert_eq!(verdicts(&violated), ["linearizable violated"]);
     assert_eq!((&violated["run"]["ok"], &violated["run"]["faults"][0]["kind"]), (&json!(2), &json!("crash")));
-    let corrected = ["--bin", "python3", "--", "testdata/nodes/node.py", "lin-kv", "disk"];
+    let corrected = ["--bin", "python3", "--", "testdata/programs/nodes/node.py", "lin-kv", "disk"];
     let holds = finish(replay(&out, &file).args(corrected), 0);
     assert!(holds.to_string().contains("run 2 of at most 2"), "{holds}");
 }

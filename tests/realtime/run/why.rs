@@ -8,7 +8,7 @@ use causet_report::outcome::WhyBasis;
 fn a_run_of_real_processes_is_explained() {
     skip_without!(&["python3"]);
     let folder = Desk::new();
-    folder.copy("testdata/nodes/node.py", "node.py");
+    folder.copy("testdata/programs/nodes/node.py", "node.py");
     // Each node keeps its values to itself.
     let report = violated(
         &folder,

@@ -6,7 +6,7 @@ use serde_json::{Value, json};
 const FILES: [&str; 4] = ["history.jsonl", "traces.otlp.jsonl", "truth.json", "run.toml"];
 
 fn desk() -> Desk {
-    Desk::with(&[("store.py", include_str!("../../../testdata/nodes/reporting.py"))])
+    Desk::with(&[("store.py", include_str!("../../../testdata/programs/nodes/reporting.py"))])
 }
 
 fn simulate(desk: &Desk, options: &str, modes: &str) -> Ran {
@@ -201,7 +201,7 @@ fn a_real_run_compares_reports_and_accepts_an_error_without_a_code() {
 #[test]
 fn why_says_that_it_cannot_read_encoded_values() {
     skip_without!(&["python3"]);
-    let desk = Desk::with(&[("mirror.py", include_str!("../../../testdata/field/nodes/mirror.py"))]);
+    let desk = Desk::with(&[("mirror.py", include_str!("../../../testdata/cases/run/first-runs/mirror.py"))]);
     let simulate = |modes: &str| {
         desk.run(format!("simulate --bin python3 --faults none --ops 60 -- mirror.py {modes}").as_str()).exits(1)
     };
@@ -214,7 +214,7 @@ fn why_says_that_it_cannot_read_encoded_values() {
 #[ignore = "slow"]
 fn an_ordinary_node_is_sent_to_run() {
     skip_without!(&["python3"]);
-    let desk = Desk::with(&[("plain.py", include_str!("../../../testdata/field/nodes/plain.py"))]);
+    let desk = Desk::with(&[("plain.py", include_str!("../../../testdata/cases/run/first-runs/plain.py"))]);
     desk.run("simulate --bin python3 --nodes 1 -- plain.py").exits(2).says("causet run --bin").omits("flush");
 }
 

@@ -5,7 +5,7 @@ use crate::kit::{Desk, Ran, skip_without};
 const LISTS: &str = "--bin python3 --workload txn-list-append --out out";
 
 fn desk() -> Desk {
-    Desk::with(&[("lists.py", include_str!("../../../testdata/nodes/lockstep.py"))])
+    Desk::with(&[("lists.py", include_str!("../../../testdata/programs/nodes/lockstep.py"))])
 }
 
 fn simulate(desk: &Desk, options: &str, mistake: &str) -> Ran {
@@ -231,7 +231,7 @@ fn an_error_in_real_time_quotes_the_input_and_the_log() {
 #[test]
 fn an_ordinary_program_is_started_once() {
     skip_without!(&["python3"]);
-    let node = include_str!("../../../testdata/field/nodes/leader_only.py");
+    let node = include_str!("../../../testdata/cases/run/first-runs/leader_only.py");
     let desk = desk();
     desk.write("node.py", format!("open('starts', 'a').write('x')\n{node}"));
     desk.run("run --bin python3 --workload lin-kv --nodes 1 --duration 1s -- node.py").exits(0);

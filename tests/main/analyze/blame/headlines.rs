@@ -462,16 +462,16 @@ fn the_spans_confirm_the_headlines_of_recordings() {
         "production-canary-version.json.zst",
         "production-graphql-hides-errors.json.zst",
     ] {
-        let data = recording(&format!("field/production/{file}"));
+        let data = recording(&format!("cases/analyze/proxies/{file}"));
         recount_failures(&data.spans, &analyzed(&data, None).analysis);
     }
 }
 
 #[test]
 fn wrong_requests_and_a_warm_up_after_a_release_are_no_causes() {
-    let normal = recording("clinic/reference.otlp.zst");
+    let normal = recording("recordings/clinic/reference.otlp.zst");
     for name in ["healthy-background", "healthy-deploy"] {
-        let data = recording(&format!("clinic/{name}.otlp.zst"));
+        let data = recording(&format!("recordings/clinic/{name}.otlp.zst"));
         for reference in [None, Some(&normal)] {
             let causes = analyzed(&data, reference).analysis.root_causes;
             assert!(causes.iter().all(|cause| cause.confidence == Confidence::Low), "{name}: {causes:?}");

@@ -216,8 +216,11 @@ fn a_new_statement_that_fails_with_the_known_ones_is_the_fault_of_the_database()
 #[test]
 fn all_callers_of_a_cause_and_its_repetitions_stand_below_it() {
     for name in ["slow-dns", "n-plus-one"] {
-        let text =
-            run_in("testdata/bookshop", &format!("analyze -q --reference reference.otlp.zst {name}.otlp.zst")).stdout;
+        let text = run_in(
+            "testdata/recordings/bookshop",
+            &format!("analyze -q --reference reference.otlp.zst {name}.otlp.zst"),
+        )
+        .stdout;
         let tops: Vec<&str> = text.lines().filter(|line| line.starts_with(" F-")).collect();
         assert!(matches!(tops[..], [only] if only.contains("root-cause")) && text.contains("↳ F-2"), "{text}");
     }

@@ -79,7 +79,7 @@ fn steady_traffic_opens_with_the_requests_that_take_most_time_in_all() {
 
 #[test]
 fn an_incident_is_stated_once_on_one_screen_and_flags_show_the_tables() {
-    let input = "testdata/bookshop/missing-index.otlp.zst";
+    let input = "testdata/recordings/bookshop/missing-index.otlp.zst";
     let ran = run(&["analyze", input]).exits(0).says_all(&["2,394 spans", "root-cause: postgresql", "Critical path"]);
     assert!(ran.stdout.starts_with("postgresql is the") && ran.stdout.lines().count() <= 40, "{ran}");
     assert_eq!(ran.stdout.matches("rose from").count(), 1, "{ran}");

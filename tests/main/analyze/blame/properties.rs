@@ -25,9 +25,9 @@ fn recordings() -> &'static [(Truth, SpanStore)] {
     static ALL: OnceLock<Vec<(Truth, SpanStore)>> = OnceLock::new();
     ALL.get_or_init(|| {
         let truths: Vec<Truth> =
-            serde_json::from_slice(&std::fs::read("testdata/bookshop/truth.json").unwrap()).unwrap();
+            serde_json::from_slice(&std::fs::read("testdata/recordings/bookshop/truth.json").unwrap()).unwrap();
         let spans = |truth: &Truth| {
-            read(&Inputs::new([format!("testdata/bookshop/{}", truth.file)]), &Context::default()).spans
+            read(&Inputs::new([format!("testdata/recordings/bookshop/{}", truth.file)]), &Context::default()).spans
         };
         truths.into_iter().map(|truth| (spans(&truth), truth)).map(|(spans, truth)| (truth, spans)).collect()
     })

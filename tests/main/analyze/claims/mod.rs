@@ -23,10 +23,10 @@ use traffic::{BACKENDS, Site};
 fn recordings() -> Vec<(PathBuf, Option<PathBuf>)> {
     let mut all = Vec::new();
     for (folder, reference) in [
-        ("bookshop", Some("bookshop/reference.otlp.zst")),
-        ("clinic", Some("clinic/reference.otlp.zst")),
-        ("forum", Some("forum/base.otlp.zst")),
-        ("incidents", Some("normal/rides.jsonl.zst")),
+        ("recordings/bookshop", Some("recordings/bookshop/reference.otlp.zst")),
+        ("recordings/clinic", Some("recordings/clinic/reference.otlp.zst")),
+        ("recordings/forum", Some("recordings/forum/base.otlp.zst")),
+        ("recordings/incidents", Some("normal/rides.jsonl.zst")),
         ("rides", None),
     ] {
         let testdata = Path::new("testdata");
@@ -119,7 +119,7 @@ fn assert_is_a_difference(report: &Value, case: &str) {
 
 #[test]
 fn sentences_that_were_wrong() {
-    crate::kit::field::run("sentences");
+    crate::kit::cases::run("analyze/steady-traffic");
 }
 
 #[test]

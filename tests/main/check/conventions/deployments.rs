@@ -5,7 +5,7 @@ use crate::kit::Desk;
 
 #[test]
 fn recorded_deployments() {
-    crate::kit::field::run("deployments");
+    crate::kit::cases::run("check/redis-deployments");
 }
 
 #[test]

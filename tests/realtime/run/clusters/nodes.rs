@@ -36,14 +36,14 @@ fn victims<'a>(report: &'a Value, kind: &str) -> Vec<&'a str> {
 #[test]
 fn the_field_cases_on_servers() {
     if Project::new("", "").is_some() {
-        crate::kit::field::run("servers");
+        crate::kit::cases::run("run/failing-servers");
     }
 }
 
 #[test]
 fn syncfs_makes_a_disk_durable() {
     if Project::new("", "").is_some() && has_fuse() {
-        crate::kit::field::run("disks");
+        crate::kit::cases::run("run/disks");
     }
 }
 
@@ -79,7 +79,8 @@ fn observed_races_in_the_spans_of_nodes_fail_the_run() {
         ("racy", "nodes = 1", 1, "the spans show 1 race"),
     ] {
         let Some(project) = with_script("python3 export.py", nodes) else { return };
-        let spans = run(&format!("convert --to otlp-json testdata/races/tutorial/{recording}.otlp.zst")).stdout;
+        let spans =
+            run(&format!("convert --to otlp-json testdata/recordings/races/tutorial/{recording}.otlp.zst")).stdout;
         project.write("spans.jsonl", &spans);
         project.write("export.py", export);
         assert_says(&finish(&mut project.replay(ONE_WRITE), code), text);

@@ -1,4 +1,4 @@
-//! Runs the cases in `testdata/field/TOPIC/cases.json`.
+//! Runs the cases in `testdata/cases/GROUP/TOPIC/cases.json`.
 
 use super::Desk;
 use serde::Deserialize;
@@ -16,8 +16,8 @@ pub struct Case {
 
 /// A copy of the files of a topic, since some cases write files, and the cases that can run here.
 pub fn cases(topic: &str) -> (Desk, Vec<Case>) {
-    let folder = Desk::vacant(topic);
-    folder.copy(format!("testdata/field/{topic}"), "");
+    let folder = Desk::vacant(topic.rsplit('/').next().unwrap());
+    folder.copy(format!("testdata/cases/{topic}"), "");
     let mut cases: Vec<Case> = serde_json::from_slice(&fs::read(folder.join("cases.json")).unwrap()).unwrap();
     assert!(!cases.is_empty());
 
