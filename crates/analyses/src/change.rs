@@ -3,8 +3,8 @@
 //! Something is slower by a factor if its [`Slowdown`] reaches that factor. They differ only in the factor that they report, and in
 //! how they rule out chance: detectors have histograms, and root causes test many places at once.
 
-use crate::outcome::Severity;
-use crate::statistics::{chance_of_rise, dominance, nearest_rank, quantile, two_sided};
+use causet_report::outcome::Severity;
+use causet_report::statistics::{chance_of_rise, dominance, nearest_rank, quantile, two_sided};
 
 /// The probability of reporting any change between groups that do not differ.
 pub(crate) const CHANCE: f64 = 0.01;

@@ -12,6 +12,3 @@ pub mod compare;
 pub mod detect;
 pub mod overview;
 pub mod root_cause;
-
-use causet_report::{outcome, registry, statistics, units};
-use causet_traces::{calls, causal, latency, private, statements, store};

@@ -11,9 +11,9 @@ use super::fault::{Ailment, Extent, InferredFault};
 use super::messages::Messages;
 use super::work::{Task, Tasks};
 use super::{faults, go_on, outages};
-use crate::outcome::{FaultWindow, WhyBasis};
 use causet_checkers::budget::Stop;
 use causet_checkers::order::Sort;
+use causet_report::outcome::{FaultWindow, WhyBasis};
 use std::collections::{BTreeMap, BTreeSet};
 
 /// The maximum time between two messages of one disturbance on different links.

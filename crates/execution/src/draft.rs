@@ -4,9 +4,9 @@ use super::execution::{
     Act, Activity, ActivityId, Event, EventId, Execution, MAX_TIME, OperationId, Participant, Party,
 };
 use super::{clocks, go_on};
-use crate::outcome::WhyBasis;
 use causet_checkers::budget::Stop;
 use causet_checkers::order::Sort;
+use causet_report::outcome::WhyBasis;
 use std::cmp::Reverse;
 use std::collections::{BTreeMap, BinaryHeap};
 

@@ -1,8 +1,8 @@
 //! A run as events and messages, on one clock and in an order in which no message arrives before it is sent.
 
 use super::go_on;
-use crate::outcome::WhyBasis;
 use causet_checkers::budget::Stop;
+use causet_report::outcome::WhyBasis;
 use std::borrow::Cow;
 use std::collections::BTreeMap;
 

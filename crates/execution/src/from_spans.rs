@@ -9,12 +9,12 @@ use super::execution::{Act, Activity, Event, EventId, Execution, OperationId, Pa
 use super::messages::MIN_MESSAGES;
 use super::places::{Place, places};
 use super::{go_on, silence};
-use crate::calls::{Addresses, Family, Missing, Reply, linked_spans};
-use crate::outcome::WhyBasis;
-use crate::store::{Any, Lists, Rows, SpanKind, SpanStore, StoredSpan};
 use causet_checkers::budget::Stop;
 use causet_checkers::order::Sort;
+use causet_report::outcome::WhyBasis;
+use causet_traces::calls::{Addresses, Family, Missing, Reply, linked_spans};
 use causet_traces::carried;
+use causet_traces::store::{Any, Lists, Rows, SpanKind, SpanStore, StoredSpan};
 use std::borrow::Cow;
 use std::collections::{BTreeMap, BTreeSet};
 

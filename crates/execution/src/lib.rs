@@ -31,8 +31,6 @@ pub mod unrecorded;
 mod work;
 
 use causet_checkers::budget::Stop;
-use causet_report::outcome;
-use causet_traces::{calls, store};
 
 /// `None` once the work was stopped. Long loops end early then, and ask this before anything uses what they left.
 pub fn go_on(stop: &Stop) -> Option<()> {

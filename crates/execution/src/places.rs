@@ -5,9 +5,9 @@
 
 use super::draft::Draft;
 use super::execution::Party;
-use crate::calls::Family;
-use crate::store::{Resource, SpanKind, SpanStore};
 use causet_checkers::order::Sort;
+use causet_traces::calls::Family;
+use causet_traces::store::{Resource, SpanKind, SpanStore};
 use std::cmp::Reverse;
 use std::collections::{BTreeMap, BTreeSet, BinaryHeap};
 

@@ -27,7 +27,6 @@ mod testing;
 mod text;
 pub mod traces;
 
-pub use crate::outcome::{Ignored, Skip, Skipped};
 pub use histories::UNNAMED_PROCESS;
 pub use histories::rule_roles::{AttributeRoles, RuleMapping, StatusWords};
 pub use omitted_result::OmittedResult;
@@ -40,11 +39,9 @@ pub use traces::otlp::export_request;
 pub use traces::shiviz::log_regex;
 
 use causet_checkers::history::{History, HistoryBuilder, Value};
-use causet_report::{outcome, registry, statistics, units};
-use causet_traces::{calls, conditions, store, trace_context};
-use registry::Entry;
+use causet_report::registry::Entry;
+use causet_traces::store::{Drawing, Flames, OrderedEvent, SpanStore, StoreBuilder};
 use std::io;
-use store::{Drawing, Flames, OrderedEvent, SpanStore, StoreBuilder};
 
 /// Every format, in the order in which recognition tries them.
 pub static ALL: &[Format] = &[

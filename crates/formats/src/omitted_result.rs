@@ -1,8 +1,8 @@
 //! What a read may mean whose record has no field for its result. `histories/omitted.rs` finds such reads.
 
-use crate::outcome::Skip;
 use causet_checkers::history::{History, Value};
 use causet_checkers::vocabulary::operations::is_observation;
+use causet_report::outcome::Skip;
 use serde::{Deserialize, Serialize};
 
 /// A read without a result, which is taken for null although it may mean something else.

@@ -1,12 +1,12 @@
 //! What the file of a history says beside its operations: the faults of the nemesis, and the node and the span of each
 //! operation. Checks need none of this, so it is read only to explain a violation.
 
-use crate::outcome::FaultWindow;
 use crate::stream::lines::{Lines, Piece};
 use crate::syntax::edn_forms::{Forms, Found};
 use crate::{Source, json_value};
 use causet_checkers::history::Value;
 use causet_checkers::order::Sort;
+use causet_report::outcome::FaultWindow;
 use std::collections::{BTreeMap, BTreeSet};
 use std::io;
 

@@ -1,7 +1,7 @@
 //! Test helpers: read and write by format name, and properties that every lossy format must satisfy.
 
 use super::{OTLP_SAMPLE, Reading, Source, by_id, recognise};
-use crate::store::{PositionUnit, SpanStore};
+use causet_traces::store::{PositionUnit, SpanStore};
 
 pub(super) fn read(format: &str, bytes: impl Into<Vec<u8>>) -> Reading {
     let mut reading = Reading::default();

@@ -3,10 +3,10 @@
 use super::limit::Limit;
 use super::subject::{Observed, arguments, selection};
 use super::tally::{Count, Examples, Numbers};
-use crate::calls::Sampling;
-use crate::conditions::syntax::{Node, NodeKind, SyntaxError};
-use crate::conditions::{AttributeNumbers, Condition, Names, is_usage};
-use crate::store::StoredSpan;
+use causet_traces::calls::Sampling;
+use causet_traces::conditions::syntax::{Node, NodeKind, SyntaxError};
+use causet_traces::conditions::{AttributeNumbers, Condition, Names, is_usage};
+use causet_traces::store::StoredSpan;
 
 /// The first argument is the key; the others select spans. A span that is missing or lacks data may have any number.
 pub(super) fn gather(

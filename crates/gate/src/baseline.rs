@@ -6,10 +6,10 @@
 //! entry for such a read ends in `/only`. Up to 0.1.9, an entry stood for all keys that listings or transactions join; such an entry
 //! is [narrowed](KnownIssues::narrowed) before it is used.
 
-use crate::outcome::{
+use causet_checkers::explain::AnomalyName;
+use causet_report::outcome::{
     AnomalyIds, Difference, Excuse, ExcuseKind, InputError, Issue, Report, Violation, Warning, distinct,
 };
-use causet_checkers::explain::AnomalyName;
 use serde::{Deserialize, Serialize};
 use std::collections::BTreeSet;
 

@@ -4,12 +4,12 @@ use super::matches::Matches;
 use super::precedence::{Preceded, TraceOrder};
 use super::subject::{Evaluation, Observed, arguments, name_of};
 use super::tally::Count;
-use crate::causal::before::Finished;
-use crate::conditions::syntax::{Node, NodeKind, SyntaxError};
-use crate::conditions::{Condition, Name, Names, condition};
-use crate::outcome::Answer;
-use crate::store::StoredSpan;
+use causet_report::outcome::Answer;
 use causet_traces::calls::TreeOrigin;
+use causet_traces::causal::before::Finished;
+use causet_traces::conditions::syntax::{Node, NodeKind, SyntaxError};
+use causet_traces::conditions::{Condition, Name, Names, condition};
+use causet_traces::store::StoredSpan;
 
 pub(super) const CLAIMS: [&str; 10] =
     ["unbroken", "service", "operation", "before", "requires", "none", "leads_to", "unique", "exclusive", "increasing"];

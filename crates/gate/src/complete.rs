@@ -1,8 +1,8 @@
 //! Whether traces are complete: a complete trace has a root that has ended, and the parent of each span.
 
-use crate::calls::Family;
-use crate::statistics::sorted;
-use crate::store::SpanStore;
+use causet_report::statistics::sorted;
+use causet_traces::calls::Family;
+use causet_traces::store::SpanStore;
 
 #[derive(Default)]
 #[doc(hidden)]

@@ -8,13 +8,13 @@ use super::requests::serving_trees;
 use super::seen::Seen;
 use super::subject::{Observed, arguments};
 use super::tally::Count;
-use crate::calls::undecided::Undecided;
-use crate::calls::{Sampling, TreeOrigin};
-use crate::conditions::syntax::{Node, NodeKind, SyntaxError};
-use crate::conditions::{
+use causet_traces::calls::undecided::Undecided;
+use causet_traces::calls::{Sampling, TreeOrigin};
+use causet_traces::conditions::syntax::{Node, NodeKind, SyntaxError};
+use causet_traces::conditions::{
     Names, concerns_outcome, concerns_relatives, concerns_versions, condition, doubt_about_versions,
 };
-use crate::store::SpanKind;
+use causet_traces::store::SpanKind;
 use std::collections::BTreeMap;
 
 #[derive(Default)]

@@ -13,15 +13,15 @@ use super::metrics::{self, Measured, Results};
 pub use super::subject::{Evaluation, Observed};
 use super::subject::{arguments, name_of};
 use super::tally::EXEMPLARS;
-use crate::calls::undecided::is_outcome_key;
-use crate::conditions::syntax::{self, Node, NodeKind, Operator};
-use crate::conditions::{absent_attributes, concerns_outcome, concerns_relatives, event_keys_in, keys_in};
-use crate::outcome::{Answer, Completeness, FailingValue, SpanRef};
-use crate::store::SpanStore;
-use crate::units::counted;
+use causet_report::outcome::{Answer, Completeness, FailingValue, SpanRef};
+use causet_report::units::counted;
 use causet_traces::calls::FieldContent;
+use causet_traces::calls::undecided::is_outcome_key;
+use causet_traces::conditions::syntax::{self, Node, NodeKind, Operator};
+use causet_traces::conditions::{absent_attributes, concerns_outcome, concerns_relatives, event_keys_in, keys_in};
+use causet_traces::store::SpanStore;
 
-pub use crate::conditions::syntax::SyntaxError;
+use causet_traces::conditions::syntax::SyntaxError;
 
 /// A valid expression.
 #[derive(Clone, Debug)]

@@ -1,6 +1,6 @@
 //! The gate: judges traces and histories by the checks and expectations of `causet.toml`.
 //!
-//! An expectation is parsed ([`syntax`]), the traces give evidence for it (`evidence.rs`), which merges across
+//! An expectation is parsed ([`causet_traces::conditions::syntax`]), the traces give evidence for it (`evidence.rs`), which merges across
 //! partitions, and it is evaluated ([`judge`]). [`baseline`] and [`suppress`] excuse known and accepted problems; [`rules`] converts
 //! configured extraction rules into those of [`causet_traces::extract`]. Only [`config`] reads a file, and nothing reads a clock.
 //!
@@ -37,7 +37,6 @@ mod times;
 mod trace_duration;
 mod weights;
 
-pub use causet_traces::conditions::syntax;
 #[doc(hidden)]
 pub use evidence::Evidence;
 pub use judge::{Expression, contradictions, parse};
@@ -48,11 +47,6 @@ pub use times::{RecordedTimes, TimeEvidence};
 // For a test, which would otherwise need a binary of its own.
 #[doc(hidden)]
 pub use {measure::statistic, tally::coarsened};
-
-use causet_analyses::detect;
-use causet_formats as formats;
-use causet_report::{outcome, registry, statistics, units};
-use causet_traces::{calls, causal, conditions, extract, store};
 
 /// The documentation of the expression language and the file, for `causet explain gate`.
 pub const DOCUMENTATION: &str = include_str!("documentation.md");

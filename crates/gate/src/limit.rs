@@ -1,7 +1,7 @@
 //! The limit of a metric, and its unit.
 
-use crate::conditions::syntax::Operator;
-use crate::units::show_limit;
+use causet_report::units::show_limit;
+use causet_traces::conditions::syntax::Operator;
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(super) enum Unit {

@@ -9,12 +9,12 @@ use super::subject::{Observed, arguments, selection};
 use super::tally::Count;
 use super::weights::Weights;
 use super::{attributes, latency, requests, service_calls};
-use crate::conditions::syntax::{Node, NodeKind, Operator, SyntaxError};
-use crate::conditions::{Condition, Names, condition};
-use crate::registry::suggest;
-use crate::statistics::weighted_quantile;
-use crate::store::StoredSpan;
+use causet_checkers::suggest;
+use causet_report::statistics::weighted_quantile;
 use causet_traces::calls::Sampling;
+use causet_traces::conditions::syntax::{Node, NodeKind, Operator, SyntaxError};
+use causet_traces::conditions::{Condition, Names, condition};
+use causet_traces::store::StoredSpan;
 
 pub(super) const METRICS: [(&str, Unit); 35] = [
     ("latency.min", Unit::Nanos),
@@ -154,7 +154,7 @@ pub(super) fn limit(unit: Unit, operator: Operator, node: &Node) -> Result<f64, 
         return Err((node.at, "`~` compares text; compare a number with <, <=, >, >=, == or !=".to_owned()));
     }
     match (unit, &node.kind) {
-        (Unit::Nanos, _) => crate::conditions::duration(node),
+        (Unit::Nanos, _) => causet_traces::conditions::duration(node),
         (Unit::Share, NodeKind::Number(number, percent)) if percent == "%" => Ok(number / 100.0),
         (Unit::Share, NodeKind::Number(number, none)) if none.is_empty() && *number >= 1.0 => {
             Err((node.at, format!("expected a share below 1, or a percentage; did you mean {number}%?")))

@@ -7,11 +7,11 @@ use super::measure::statistic;
 use super::seen::Seen;
 use super::subject::arguments;
 use super::tally::{Count, EXEMPLARS, Numbers, Rate};
-use crate::conditions::syntax::{Node, NodeKind, SyntaxError};
-use crate::outcome::{Finding, Severity, SpanRef};
-use crate::registry::suggest;
-use crate::units::counted;
 use causet_checkers::order::Sort;
+use causet_checkers::suggest;
+use causet_report::outcome::{Finding, Severity, SpanRef};
+use causet_report::units::counted;
+use causet_traces::conditions::syntax::{Node, NodeKind, SyntaxError};
 use std::cmp::Ordering;
 
 #[derive(Default)]
@@ -38,7 +38,7 @@ pub struct Results<'a> {
     pub findings: &'a [Finding],
     /// `None` if there is no check.
     pub violations: Option<u64>,
-    pub completeness: crate::outcome::Completeness,
+    pub completeness: causet_report::outcome::Completeness,
     /// What shows that a server has died, and so has lost the spans that it had not exported.
     pub death: Option<&'a str>,
     /// What a report shows for a private value.
@@ -214,7 +214,7 @@ fn attribute(name: &str, key: &str, numbers: &Numbers, facts: &Facts) -> Measure
 }
 
 fn findings(arguments: &[Node], all: &[Finding], lacks_spans: bool) -> Result<Measured, SyntaxError> {
-    let rules: Vec<&str> = crate::detect::rules().collect();
+    let rules: Vec<&str> = causet_analyses::detect::rules().collect();
     let counts: Box<dyn Fn(&Finding) -> bool> = match arguments {
         [] => Box::new(|finding| !finding.is_informational),
         [Node { kind: NodeKind::Text(text), at }] => {

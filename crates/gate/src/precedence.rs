@@ -2,8 +2,8 @@
 
 use super::matches::Matches;
 use super::subject::Observed;
-use crate::causal::EventId;
-use crate::causal::before::{ClockOrder, Finished, SpanMoments, SpanTimes};
+use causet_traces::causal::EventId;
+use causet_traces::causal::before::{ClockOrder, Finished, SpanMoments, SpanTimes};
 use causet_traces::store::ClockId;
 use foldhash::HashMap;
 use std::cell::LazyCell;

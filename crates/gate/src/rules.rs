@@ -1,10 +1,10 @@
-//! Converts `[extract]` of the configuration into rules of [`crate::extract`].
+//! Converts `[extract]` of the configuration into rules of [`causet_traces::extract`].
 
 use crate::config::Loaded;
-use crate::extract::{self, Rule, RuleText, TEMPLATES};
-use crate::outcome::InputError;
-use crate::registry::suggest;
+use causet_checkers::suggest;
 use causet_formats::RuleMapping;
+use causet_report::outcome::InputError;
+use causet_traces::extract::{self, Rule, RuleText, TEMPLATES};
 use std::sync::Arc;
 
 /// The rules of the configured rule sets, followed by the configured rules.

@@ -1,14 +1,14 @@
 //! What an expectation is evaluated on, and its result.
 
-use crate::calls::Family;
-use crate::causal::CausalGraph;
-use crate::conditions::syntax::{Node, NodeKind, SyntaxError};
-use crate::conditions::{Condition, Name, Names, condition};
-use crate::outcome::{Answer, FailingValue, FailingValues, SpanRef};
 use crate::replaced::answer_of_all;
-use crate::store::{SpanStore, StoredSpan};
 use crate::times::RecordedTimes;
+use causet_report::outcome::{Answer, FailingValue, FailingValues, SpanRef};
+use causet_traces::calls::Family;
 use causet_traces::calls::{RequestForest, Summaries};
+use causet_traces::causal::CausalGraph;
+use causet_traces::conditions::syntax::{Node, NodeKind, SyntaxError};
+use causet_traces::conditions::{Condition, Name, Names, condition};
+use causet_traces::store::{SpanStore, StoredSpan};
 use std::ops::Deref;
 
 /// The spans that expectations are evaluated on.

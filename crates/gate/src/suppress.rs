@@ -2,13 +2,13 @@
 //! matches nothing causes a warning.
 
 use crate::config::{Loaded, Suppress};
-use crate::outcome::{
+use causet_checkers::explain::AnomalyName;
+use causet_checkers::properties;
+use causet_checkers::suggest;
+use causet_report::outcome::{
     AnomalyIds, Excuse, ExcuseKind, Expectation, ExpectationKind, InputError, PairOutcome, Problem, RaceKind, Report,
     Source, SpanRef, Warning,
 };
-use crate::registry::suggest;
-use causet_checkers::explain::AnomalyName;
-use causet_checkers::properties;
 use causet_traces::store::repair::RoutedName;
 use globset::{GlobBuilder, GlobMatcher};
 use jiff::civil::Date;

@@ -1,9 +1,9 @@
 //! What a group of whole traces shows about a metric, in a form that can be merged.
 
-use crate::causal::span_ref;
-use crate::outcome::SpanRef;
-use crate::store::SpanStore;
 use causet_checkers::order::Sort;
+use causet_report::outcome::SpanRef;
+use causet_traces::causal::span_ref;
+use causet_traces::store::SpanStore;
 
 /// Maximum number of example spans of an expectation.
 pub(super) const EXEMPLARS: usize = 3;

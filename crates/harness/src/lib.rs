@@ -19,12 +19,6 @@ pub mod runner;
 #[cfg(feature = "serve")]
 pub mod served;
 
-use causet_formats as formats;
-use causet_report::{outcome, registry, statistics, units};
-use causet_systems::node;
-#[cfg(feature = "serve")]
-use causet_systems::runtime;
-use causet_traces::{store, trace_context};
 use std::sync::{Mutex, MutexGuard, PoisonError};
 
 /// Locks a mutex even if a thread has panicked, so that the others can still clean up.

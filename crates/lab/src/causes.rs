@@ -4,11 +4,11 @@
 use super::Experiment;
 use super::labels::mechanism_of;
 use super::restate::restate;
-use crate::node::record::{RecordedId, RecordedKind, Recorder};
-use crate::node::{NodeId, Performed, Response};
-use crate::outcome::Mechanism;
-use crate::sim::Run;
 use causet_checkers::history::Value;
+use causet_report::outcome::Mechanism;
+use causet_systems::node::record::{RecordedId, RecordedKind, Recorder};
+use causet_systems::node::{NodeId, Performed, Response};
+use causet_systems::sim::Run;
 use serde_json::json;
 use std::collections::BTreeMap;
 use std::io::{self, Write};

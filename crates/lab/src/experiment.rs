@@ -1,9 +1,11 @@
 //! The experiment: the arguments of `causet simulate`, and the simulator's configuration that follows from them.
 
-use crate::node::{Cluster, Mutant, Random, System, Workload};
 use crate::programs;
-use crate::sim::faults::{self, Fault};
-use crate::sim::{LONGEST, Load, PlannedOperation, Recording, SECOND, Schedule, SimConfig, Storm, ambushes, dense};
+use causet_systems::node::{Cluster, Mutant, Random, System, Workload};
+use causet_systems::sim::faults::{self, Fault};
+use causet_systems::sim::{
+    LONGEST, Load, PlannedOperation, Recording, SECOND, Schedule, SimConfig, Storm, ambushes, dense,
+};
 
 /// Kinds that are not part of a swarm, but added to some hard runs.
 pub(super) const RARE: &[&str] =

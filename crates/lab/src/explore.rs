@@ -7,7 +7,7 @@
 //! A run is continued only if it leads to a new state. Two states are equal if all nodes are in the same state, the same
 //! messages are on the way, and the clients have called the same operations with the same responses. Everything that can
 //! follow is then the same, since a node's step depends only on its state, its clock and its input. A node can write its
-//! state ([`Process::write_state`](crate::node::Process::write_state)); otherwise, all inputs that it has processed identify it.
+//! state ([`Process::write_state`](causet_systems::node::Process::write_state)); otherwise, all inputs that it has processed identify it.
 //! That distinguishes more states than there are. Of two operations, the state contains whether one ended before the other
 //! began, as a history does, and not how many steps were between them.
 //!
@@ -22,14 +22,14 @@ mod nodes;
 mod tests;
 
 use super::judge::judge;
-use crate::formats::json_text;
-use crate::node::host::Observed;
-use crate::node::{
+use causet_checkers::Shrink;
+use causet_checkers::budget::Stop;
+use causet_formats::json_text;
+use causet_systems::node::host::Observed;
+use causet_systems::node::{
     AnyNode, AnyWatch, ClientOperation, ClockRules, Cluster, Draw, Mutant, NodeId, Note, Performed, Random, Response,
     Role, Setup, System, Workload,
 };
-use causet_checkers::Shrink;
-use causet_checkers::budget::Stop;
 use foldhash::{HashMap, HashMapExt, HashSet, HashSetExt};
 use nodes::{Done, Id, Input, Nodes, Step, hash};
 use std::fmt::Write as _;

@@ -1,9 +1,9 @@
 //! The list of `--faults`, such as `default,-duplicate,drop=0.3,crash@leader`. It is read from left to right.
 
 use super::experiment::{Chosen, Experiment, FaultChoice, FaultStyle};
-use crate::node::System;
-use crate::registry::no_such;
-use crate::sim::faults::{self, Fault};
+use causet_checkers::no_such;
+use causet_systems::node::System;
+use causet_systems::sim::faults::{self, Fault};
 
 /// The kinds of faults of a text, and those that aim at a role.
 pub type AimedFaults = (FaultChoice, Vec<(&'static str, String)>);

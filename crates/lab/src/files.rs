@@ -3,14 +3,14 @@
 //! Their content does not depend on the machine, the number of threads or the wall clock.
 
 use super::{Experiment, FaultChoice, Judgement, active_time};
-use crate::formats::{json_text, json_value};
-use crate::node::host::Observed;
-use crate::node::record::{EventRow, Recorder};
-use crate::node::{ClientOperation, Cluster, Declared, Performed, Response, System, SystemInfo};
-use crate::outcome::FaultWindow;
-use crate::registry::suggest;
-use crate::sim::{Cue, LONGEST, PlannedOperation, Recording, Run, Schedule, When, Window, faults, simulate};
 use causet_checkers::history::Value;
+use causet_checkers::suggest;
+use causet_formats::{json_text, json_value};
+use causet_report::outcome::FaultWindow;
+use causet_systems::node::host::Observed;
+use causet_systems::node::record::{EventRow, Recorder};
+use causet_systems::node::{ClientOperation, Cluster, Declared, Performed, Response, System, SystemInfo};
+use causet_systems::sim::{Cue, LONGEST, PlannedOperation, Recording, Run, Schedule, When, Window, faults, simulate};
 use serde::{Deserialize, Serialize};
 use std::fmt::Write as _;
 use std::io::{self, Write};
@@ -381,7 +381,7 @@ pub fn read_run_of_program(text: &str, program: &'static dyn System) -> Result<E
 }
 
 fn parse(text: &str) -> Result<RunFile, String> {
-    crate::formats::edited::parse_toml(text).map_err(|error| error.to_string())
+    causet_formats::edited::parse_toml(text).map_err(|error| error.to_string())
 }
 
 fn experiment_of(file: RunFile, found: &'static dyn System) -> Result<Experiment, String> {
@@ -428,7 +428,7 @@ fn experiment_of(file: RunFile, found: &'static dyn System) -> Result<Experiment
 ///
 /// # Errors
 /// A message with the valid ids.
-pub fn mutant_of(system: &dyn System, id: &str) -> Result<&'static crate::node::Mutant, String> {
+pub fn mutant_of(system: &dyn System, id: &str) -> Result<&'static causet_systems::node::Mutant, String> {
     let about = system.about();
     let id = id.strip_prefix(about.entry.id).and_then(|rest| rest.strip_prefix('/')).unwrap_or(id);
     about.mutants.iter().copied().find(|mutant| mutant.id == id).ok_or_else(|| {
@@ -441,7 +441,7 @@ pub fn mutant_of(system: &dyn System, id: &str) -> Result<&'static crate::node::
 ///
 /// # Errors
 /// A message with the valid ids.
-pub fn workload_of(system: &dyn System, id: &str) -> Result<&'static crate::node::Workload, String> {
+pub fn workload_of(system: &dyn System, id: &str) -> Result<&'static causet_systems::node::Workload, String> {
     let about = system.about();
     about.workloads.iter().find(|workload| workload.id == id).ok_or_else(|| {
         let ids = about.workloads.iter().map(|workload| workload.id);

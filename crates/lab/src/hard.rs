@@ -2,9 +2,9 @@
 
 use super::experiment::{Experiment, FaultChoice, FaultStyle, RARE, swarm};
 use super::witness;
-use crate::node::{Mutant, Random, System, SystemOption};
-use crate::sim::SECOND;
-use crate::sim::faults::{self, Fault};
+use causet_systems::node::{Mutant, Random, System, SystemOption};
+use causet_systems::sim::SECOND;
+use causet_systems::sim::faults::{self, Fault};
 
 impl Experiment {
     /// A stress test: the seed chooses the size of the cluster, the load, the workload, the options and many faults.

@@ -1,11 +1,11 @@
 //! Measures the accuracy of the root-cause analysis on labeled incidents: traces of a normal and of a faulty period,
 //! with the known cause.
 
-use crate::calls::Family;
-use crate::outcome::{Analysis, RootCause};
-use crate::root_cause::{Traffic, compare, scores, search, suspects};
-use crate::statistics::mixed;
-use crate::store::SpanStore;
+use causet_analyses::root_cause::{Traffic, compare, scores, search, suspects};
+use causet_report::outcome::{Analysis, RootCause};
+use causet_report::statistics::mixed;
+use causet_traces::calls::Family;
+use causet_traces::store::SpanStore;
 use serde::Deserialize;
 use std::collections::{BTreeMap, BTreeSet};
 

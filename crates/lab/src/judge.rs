@@ -1,14 +1,14 @@
 //! Checks a run: its history against the system's promise, its invariants, its liveness and its logical clocks.
 
-use crate::node::host::Observed;
-use crate::node::{Broken, Declared, Performed, Promise, Response, System};
-use crate::outcome::{Answer, CheckResult, Circumstances, ViolatingOperation};
 use crate::restate::{Restated, restate};
 use causet_checkers::Doubt;
 use causet_checkers::budget::Budget;
 use causet_checkers::history::{Complete, Completion, History, HistoryBuilder, Value};
 use causet_checkers::key_verdicts::KeyVerdicts;
 use causet_checkers::{Promised, PromisedHistory, Query, Shrink, properties};
+use causet_report::outcome::{Answer, CheckResult, Circumstances, ViolatingOperation};
+use causet_systems::node::host::Observed;
+use causet_systems::node::{Broken, Declared, Performed, Promise, Response, System};
 
 /// The kind of check that found a violation.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, PartialOrd, Ord)]
@@ -159,7 +159,7 @@ pub fn judge(system: &dyn System, observed: &Observed, shrink: Shrink) -> Judgem
     if broken.is_empty() {
         broken.extend(wrong_clock(observed));
     }
-    let has_panicked = broken.iter().any(|broken| broken.invariant == crate::node::PANIC);
+    let has_panicked = broken.iter().any(|broken| broken.invariant == causet_systems::node::PANIC);
     let is_cut_short = observed.abort().is_some() || has_panicked && !system.survives_panics();
     if system.has_invariants() || !broken.is_empty() {
         judgement.results.push(plain("invariants", !broken.is_empty()));
@@ -282,7 +282,7 @@ fn plain(property: &'static str, violated: bool) -> CheckResult {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::node::{ClientOperation, Cluster, NodeId, Operations};
+    use causet_systems::node::{ClientOperation, Cluster, NodeId, Operations};
 
     /// A weak read may be stale, and a weak write may become visible later, but strong reads see strong writes.
     #[test]

@@ -2,8 +2,8 @@
 
 use super::files::{is_run_file, read_run_file};
 use super::script::{Line, Script, ScriptCommand};
-use crate::algorithms;
-use crate::node::Mutant;
+use causet_systems::algorithms;
+use causet_systems::node::Mutant;
 
 /// The warning for a run that has not found the bug that it had enabled.
 #[doc(hidden)]

@@ -3,8 +3,8 @@
 //! The labels are model-labelled, from the description of each bug and before any of its runs was explained. Bugs that
 //! only harm liveness or logical clocks have none: they do not show in a history.
 
-use crate::outcome::Mechanism;
-use crate::statistics::fnv1a;
+use causet_report::outcome::Mechanism;
+use causet_report::statistics::fnv1a;
 
 /// Bugs by name. A bug of the same name in several systems has the same mechanism.
 const LABELS: [(Mechanism, &str); 8] = [

@@ -53,14 +53,8 @@ pub use storms::Specified;
 pub use sweep::{Performance, measure};
 pub use witness::witness;
 
-use crate::node::ClockRules;
-use crate::sim::{Recording, Run, simulate};
-use causet_analyses::root_cause;
-use causet_formats as formats;
-use causet_report::{outcome, registry, statistics, units};
-use causet_systems::{algorithms, node, sim};
-use causet_traces::{calls, store};
-use causet_why as why;
+use causet_systems::node::ClockRules;
+use causet_systems::sim::{Recording, Run, simulate};
 
 /// Runs an experiment and checks the result.
 pub fn perform(experiment: &Experiment, recording: Recording, shrink: causet_checkers::Shrink) -> (Run, Judgement) {

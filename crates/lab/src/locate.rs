@@ -3,14 +3,14 @@
 //! Each trial runs a system with one fault, and analyzes its traces without a reference.
 
 use super::{Experiment, FaultChoice};
-use crate::calls::Family;
 use crate::diagnosis::sealed_traces;
-use crate::formats::json_text;
-use crate::node::{NodeId, System};
-use crate::outcome::{Analysis, Confidence, RootCause};
-use crate::sim::{Recording, SECOND, Schedule, When, Window, faults, simulate};
-use crate::store::{SpanStore, StoreBuilder};
 use causet_analyses::{detect, root_cause};
+use causet_formats::json_text;
+use causet_report::outcome::{Analysis, Confidence, RootCause};
+use causet_systems::node::{NodeId, System};
+use causet_systems::sim::{Recording, SECOND, Schedule, When, Window, faults, simulate};
+use causet_traces::calls::Family;
+use causet_traces::store::{SpanStore, StoreBuilder};
 
 /// The faults of a node, each with the id of the simulated fault and its strength.
 pub static FAULTS: &[(&str, &str, f64)] = &[

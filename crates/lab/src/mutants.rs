@@ -1,8 +1,8 @@
 //! The kill matrix: which kinds of checks find each known bug, and how fast.
 
 use super::{Experiment, JudgedBy, Specified, attempt};
-use crate::node::{Mutant, System};
 use causet_checkers::budget::Stop;
+use causet_systems::node::{Mutant, System};
 use rayon::prelude::*;
 
 /// The result of the search for one bug.

@@ -1,8 +1,8 @@
 //! The faults of a user's program. Its steps are slow, so it gets few seeds, and each must test more.
 
-use crate::node::Random;
-use crate::sim::faults::{self, Fault};
-use crate::sim::{MILLISECOND, Schedule, When, Window};
+use causet_systems::node::Random;
+use causet_systems::sim::faults::{self, Fault};
+use causet_systems::sim::{MILLISECOND, Schedule, When, Window};
 
 /// Each of these is added to half of the swarms.
 const FREQUENT: [&str; 3] = ["partition", "crash", "power-failure"];

@@ -13,9 +13,9 @@
 //! So a key must not come back, and must not vanish without a deadline. When it expires is not judged, since faults may set the
 //! clocks of the servers to any time.
 
-use crate::node::{ClientOperation, NodeId, Performed, Promise, Response};
 use causet_checkers::history::digests::is_digest;
 use causet_checkers::history::{Complete, Completion, History, HistoryBuilder, OPEN, Status, Value};
+use causet_systems::node::{ClientOperation, NodeId, Performed, Promise, Response};
 use std::borrow::Cow;
 use std::collections::{BTreeMap, BTreeSet};
 

@@ -1,8 +1,8 @@
 //! Runs a range of seeds on all cores.
 
 use super::{Experiment, JudgedBy, Judgement, attempt};
-use crate::outcome::Answer;
 use causet_checkers::budget::Stop;
+use causet_report::outcome::Answer;
 use rayon::prelude::*;
 use std::collections::BTreeMap;
 use std::ops::RangeInclusive;
@@ -72,7 +72,7 @@ pub fn search(
     };
 
     let mut aborted = None;
-    let mut add = |mut found: SearchResult, (seed, run, judgement): (u64, crate::sim::Run, Judgement)| {
+    let mut add = |mut found: SearchResult, (seed, run, judgement): (u64, causet_systems::sim::Run, Judgement)| {
         if let Some(failure) = run.observed.abort() {
             aborted.get_or_insert_with(|| AbortedSeed { seed, detail: failure.detail.clone() });
             if judgement.wrong.is_empty() {

@@ -7,8 +7,8 @@
 use super::phases::{Failing, Trials, ending_at};
 use super::storms::called_operations;
 use super::{Experiment, FaultChoice, attempt};
-use crate::node::{Cluster, NodeId};
-use crate::sim::{FaultRecord, PlannedOperation, Run, Schedule, When, Window, WindowId};
+use causet_systems::node::{Cluster, NodeId};
+use causet_systems::sim::{FaultRecord, PlannedOperation, Run, Schedule, When, Window, WindowId};
 
 /// The maximum number of runs; the result is the smallest failing run found until then.
 const MOST_RUNS: u32 = 1500;

@@ -1,11 +1,11 @@
 //! Measures how a system performs under a fault: latencies, outages, and how fast servers catch up.
 
 use super::{Experiment, judge};
-use crate::node::{Performed, Response};
-use crate::sim::{Recording, SimConfig, simulate};
-use crate::statistics::quantile;
 use causet_checkers::Shrink;
 use causet_checkers::budget::Stop;
+use causet_report::statistics::quantile;
+use causet_systems::node::{Performed, Response};
+use causet_systems::sim::{Recording, SimConfig, simulate};
 use rayon::prelude::*;
 use std::collections::BTreeSet;
 use std::ops::RangeInclusive;
@@ -85,8 +85,8 @@ fn longest_outage(performed: &[Performed]) -> u64 {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::node::{ClientOperation, Cluster, NodeId, Operations};
     use causet_checkers::history::Value;
+    use causet_systems::node::{ClientOperation, Cluster, NodeId, Operations};
 
     #[test]
     fn an_outage_lasts_from_a_call_to_the_next_success() {

@@ -1,6 +1,6 @@
 //! Reads `truth.json`: the nodes of a run, its faults, and the true times of its operations.
 
-use crate::outcome::FaultWindow;
+use causet_report::outcome::FaultWindow;
 use serde::Deserialize;
 use std::borrow::Cow;
 use std::collections::BTreeMap;

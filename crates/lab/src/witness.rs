@@ -1,9 +1,9 @@
 //! Witnesses: scripts and runs that demonstrate a known bug.
 
 use super::{Experiment, Judgement, Script, attempt, files, play};
-use crate::algorithms;
-use crate::node::Mutant;
 use causet_checkers::Shrink;
+use causet_systems::algorithms;
+use causet_systems::node::Mutant;
 
 /// Checks the witness of a known bug: it must cause a violation with the bug, and none without it.
 ///
@@ -39,7 +39,7 @@ pub(super) fn options(mutant: &'static Mutant) -> Vec<(String, String)> {
 }
 
 /// The workload of a known bug's witness, unless that is a script.
-pub(super) fn workload(mutant: &'static Mutant) -> Option<&'static crate::node::Workload> {
+pub(super) fn workload(mutant: &'static Mutant) -> Option<&'static causet_systems::node::Workload> {
     files::read_run_file(mutant.witness, algorithms::by_id).ok().map(|experiment| experiment.workload)
 }
 

@@ -7,11 +7,12 @@ use crate::RaceSearch;
 use crate::cycle::{Doubts, Sent};
 use crate::request::{Access, Fate, Request, SpanKey, Step};
 use crate::rows::Overlap;
-use crate::value::{Scalar, digest};
+use crate::value::Scalar;
 use causet_checkers::order::Sort;
 use causet_report::outcome::MissingFact;
 use causet_traces::causal::before::ClockOrder;
 use causet_traces::statements::{DatabaseSchema, SqlIsolation, SqlVerb};
+use causet_traces::transactions::digest;
 use foldhash::{HashMap, HashSet};
 
 /// An access is compared with this many writes of each of its values, on either side in time. On a hot row the nearest writes

@@ -1,7 +1,7 @@
 //! Values, reduced to what comparisons need. The text of a parameter is not kept, so no report can show it by mistake.
 
 use causet_traces::statements::SlotValue;
-pub(crate) use causet_traces::transactions::digest;
+use causet_traces::transactions::digest;
 use jiff::fmt::temporal::Pieces;
 use std::cmp::Ordering;
 

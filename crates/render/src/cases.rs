@@ -2,16 +2,16 @@
 
 use super::changes;
 use super::headline::headline;
-use super::markup::shorten;
-use super::numbers::{count, counted, duration};
 use super::pairs;
 use super::timeline::{MAX_OPERATIONS, sources, timeline};
-use crate::outcome::{
+use causet_checkers::order::Sort;
+use causet_checkers::shorten;
+use causet_report::outcome::{
     Answer, CallChange, CheckResult, Expectation, ExpectationKind, FaultDuring, FaultWindow, Finding, OperationValue,
     Problem, ProvokedPair, Race, Report, ServerFault, Severity, Source, SpanRef, TestChange, Unknown,
     ViolatingOperation, Violation, Weight,
 };
-use causet_checkers::order::Sort;
+use causet_report::units::{counted, show_count as count, show_duration as duration};
 
 /// A check that was made, or a reason why it could not be made.
 #[derive(Clone, Debug)]

@@ -1,9 +1,9 @@
 //! The wording of changed calls, which the text and the page share.
 
-use super::numbers::{count, duration};
 use super::style::{BAD, GOOD, HEAD};
-use crate::outcome::{Aspect, CallChange, CallStats, ChangeKind, Changes, Finding, Report};
 use causet_checkers::order::Sort;
+use causet_report::outcome::{Aspect, CallChange, CallStats, ChangeKind, Changes, Finding, Report};
+use causet_report::units::{show_count as count, show_duration as duration};
 
 /// Number of calls on a page if none differs.
 pub(super) const UNCHANGED: usize = 10;

@@ -1,9 +1,10 @@
 //! Traces, failures and durations over time, and their sparklines.
 
 use super::Look;
-use super::numbers::{count, duration, moment};
+use super::numbers::moment;
 use super::style::DIM;
-use crate::outcome::{Interval, Report, Severity, Timeline};
+use causet_report::outcome::{Interval, Report, Severity, Timeline};
+use causet_report::units::{show_count as count, show_duration as duration};
 
 const BARS: [char; 8] = ['▁', '▂', '▃', '▄', '▅', '▆', '▇', '█'];
 /// Terminals with fewer lines have no room for it.

@@ -2,7 +2,7 @@
 
 use super::printable::is_wild;
 use super::{Look, Renderer, Syntax};
-use crate::outcome::{MatchingTrace, QueryRow, Report};
+use causet_report::outcome::{MatchingTrace, QueryRow, Report};
 use csv::{QuoteStyle, WriterBuilder};
 use serde_json::Value;
 

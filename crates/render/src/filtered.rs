@@ -1,7 +1,8 @@
 //! Describes what filters and limits omitted.
 
-use super::numbers::{count, counted, moment};
-use crate::outcome::{FilterFlag, Filtered};
+use super::numbers::moment;
+use causet_report::outcome::{FilterFlag, Filtered};
+use causet_report::units::{counted, show_count as count};
 
 /// The filters and what they omitted, including table rows; `None` if nothing was omitted.
 pub(super) fn sentence(filtered: &Filtered) -> Option<String> {

@@ -1,10 +1,10 @@
 //! One incident is one finding: those that a cause explains stand below it, and equal ones of several operations stand together.
 //! Only the text and the page group findings. Gates, baselines and the other formats see each of them.
 
-use super::numbers::counted;
 use crate::Look;
-use crate::outcome::{Analysis, Finding, RootCause, ServerFault};
-use crate::statistics::grouped;
+use causet_report::outcome::{Analysis, Finding, RootCause, ServerFault};
+use causet_report::statistics::grouped;
+use causet_report::units::counted;
 use std::collections::BTreeSet;
 
 /// Findings that say the same, by their positions.
@@ -50,7 +50,7 @@ pub(super) fn stated_faults<'a>(analysis: &'a Analysis, look: &Look) -> &'a [Ser
 enum Key<'a> {
     /// The position of the finding of a cause.
     Cause(usize),
-    Equal(&'a str, crate::outcome::Severity, &'a str),
+    Equal(&'a str, causet_report::outcome::Severity, &'a str),
     Alone(usize),
 }
 

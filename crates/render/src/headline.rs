@@ -1,8 +1,8 @@
 //! The result in one line, with which every report begins: `violated: 2 of 40 results; 3 findings, 1 critical`.
 
 use super::lattice;
-use super::numbers::{count, counted, duration};
-use crate::outcome::{Answer, FaultCoverage, LabReport, Order, RemarkKind, Report, RunCoverage};
+use causet_report::outcome::{Answer, FaultCoverage, LabReport, Order, RemarkKind, Report, RunCoverage};
+use causet_report::units::{counted, show_count as count, show_duration as duration};
 
 /// The verdict, if there is one, and a summary: results that do not hold, then findings.
 #[doc(hidden)]

@@ -1,8 +1,8 @@
-//! `json`: the whole report as one object, for scripts. Its fields and schema are derived from [`crate::outcome`].
+//! `json`: the whole report as one object, for scripts. Its fields and schema are derived from [`causet_report::outcome`].
 
 use super::headline::headline;
 use super::{Look, Renderer, Syntax};
-use crate::outcome::{Answer, Coverage, Report};
+use causet_report::outcome::{Answer, Coverage, Report};
 use schemars::JsonSchema;
 use schemars::generate::SchemaSettings;
 use serde::Serialize;

@@ -1,10 +1,10 @@
 //! The consistency levels of a history: which hold, and which follow from which. Part of `text` and `html`.
 
 use super::markup::escape;
-use super::numbers::{count, duration};
 use super::style::{DIM, mark};
-use crate::outcome::{Answer, CheckResult, LevelAnswer, Measured, Report};
 use causet_checkers::explain::AnomalyName;
+use causet_report::outcome::{Answer, CheckResult, LevelAnswer, Measured, Report};
+use causet_report::units::{show_count as count, show_duration as duration};
 use std::collections::BTreeSet;
 
 /// The word for a history that has some levels, but not all.

@@ -53,9 +53,8 @@ pub use {
     text::ruling::last_line,
 };
 
-use crate::outcome::Report;
-use crate::registry::Entry;
-use causet_report::{outcome, registry, stacks, statistics, units};
+use causet_report::outcome::Report;
+use causet_report::registry::Entry;
 
 /// All renderers.
 pub static ALL: &[Renderer] = &[
@@ -140,7 +139,7 @@ impl Look {
 }
 
 /// An explanation as in the text report, without colors.
-pub fn explanation(why: &crate::outcome::Why, look: &Look) -> String {
+pub fn explanation(why: &causet_report::outcome::Why, look: &Look) -> String {
     let mut out = String::new();
     text::why::text(&mut out, &printable::printable_why(why), None, look);
     anstream::adapter::strip_str(&out).to_string()

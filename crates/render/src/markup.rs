@@ -1,7 +1,7 @@
 //! Escaping for XML and HTML.
 
 use super::printable::is_wild;
-pub(super) use causet_checkers::shorten;
+use causet_checkers::shorten;
 
 /// Escapes markup, and replaces characters that XML does not allow.
 pub(crate) fn escape(text: &str) -> String {

@@ -1,7 +1,7 @@
 //! `ndjson`: the report as JSON lines, one object per line, each with a `type`.
 
 use super::{Look, Renderer, Syntax, json};
-use crate::outcome::{Report, Source};
+use causet_report::outcome::{Report, Source};
 use serde_json::{Value, json, to_value};
 
 pub(super) const RENDERER: Renderer = Renderer::new("ndjson", include_str!("docs/ndjson.md"), Syntax::Json, render);

@@ -1,7 +1,7 @@
 //! Formats numbers for display: durations, counts, shares, times.
 
 #[doc(hidden)]
-pub use crate::units::{counted, show_count as count, show_duration as duration};
+use causet_report::units::{counted, show_count as count, show_duration as duration};
 
 /// A share as a percentage: `12.3 %`.
 pub(super) fn share(part: u64, whole: u64) -> String {

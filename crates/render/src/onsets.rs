@@ -11,10 +11,11 @@
 //!                 14:28:05
 //! ```
 
-use crate::numbers::{clock, counted, duration};
+use crate::numbers::clock;
 use causet_checkers::explain::AnomalyName;
 use causet_checkers::order::Sort;
 use causet_report::outcome::{Answer, CheckResult, RemarkKind, Report, Source, ViolatingOperation, Violation};
+use causet_report::units::{counted, show_duration as duration};
 use std::cmp::Reverse;
 use std::collections::BTreeSet;
 

@@ -3,11 +3,12 @@
 //! An input brings its own question. Of one trace, the reader asks where its time went; of steady traffic, which requests cost
 //! most; of an incident, what caused it.
 
-use crate::numbers::{clock, count, counted, duration};
-use crate::outcome::{
+use crate::numbers::clock;
+use causet_report::outcome::{
     Analysis, Confidence, Finding, HarmEffect, IncidentHarm, LiveIncident, LiveSuspect, PathStep, Report, RequestCost,
     RootCause, ServerFault, Severity, SlowTrace, Tables, Waterfall, WaterfallRow,
 };
+use causet_report::units::{counted, show_count as count, show_duration as duration};
 
 /// The most requests, or parts of a critical path, that are named.
 const MAX_NAMED: usize = 3;

@@ -1,10 +1,10 @@
 //! Provoked pairs of requests in plain lines, for the terminal and the formats for CI.
 
-use super::numbers::counted;
-use crate::outcome::{
+use causet_report::outcome::{
     ExcuseKind, PairOutcome, ProvokedLine, ProvokedPair, ProvokedRace, ProvokedRequest, Report, RowDifference,
     RowDifferenceKind,
 };
+use causet_report::units::counted;
 
 /// How many writes of a request a picture names before and after its hold.
 const MAX_WRITES: usize = 4;

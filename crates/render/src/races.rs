@@ -1,8 +1,8 @@
 //! A race in plain lines, for the terminal and the formats for CI.
 
 use super::columns::shortened;
-use crate::numbers::counted;
-use crate::outcome::{Certainty, ExcuseKind, Race, RaceExample, RaceStep, Report};
+use causet_report::outcome::{Certainty, ExcuseKind, Race, RaceExample, RaceStep, Report};
+use causet_report::units::counted;
 use std::collections::{BTreeMap, BTreeSet};
 
 /// The races that no suppression hides. Those of the baseline come last, so that a limit does not cut off a new one.

@@ -1,7 +1,7 @@
 //! What happened at the servers around the violation of a run: the files that faults changed, and the lines of their logs.
 
-use super::numbers::duration;
-use crate::outcome::{DiskChange, LiveRun};
+use causet_report::outcome::{DiskChange, LiveRun};
+use causet_report::units::show_duration as duration;
 
 pub(super) struct Excerpt {
     pub title: String,

@@ -1,7 +1,7 @@
 //! The colors and marks of a terminal.
 
-use crate::outcome::Answer;
 use anstyle::{AnsiColor, Style};
+use causet_report::outcome::Answer;
 
 pub(super) const DIM: Style = Style::new().dimmed();
 

@@ -3,10 +3,10 @@
 //! The axis shows the order of calls and returns, not their distance: every distinct time gets one step, so operations
 //! overlap in the picture if and only if they overlap in the history.
 
-use super::markup::shorten;
 use crate::numbers::time_of_event;
-use crate::outcome::{OperationStatus, Place, Position, ViolatingOperation, Violation};
 use causet_checkers::beginning;
+use causet_checkers::shorten;
+use causet_report::outcome::{OperationStatus, Place, Position, ViolatingOperation, Violation};
 use std::collections::{BTreeMap, BTreeSet};
 
 /// With more operations, neither a timeline nor a list is readable.
@@ -147,7 +147,7 @@ fn step_width(operations: &[ViolatingOperation], moments: &BTreeMap<i64, usize>,
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::outcome::Value;
+    use causet_report::outcome::Value;
 
     fn operation(
         index: u64,

@@ -3,8 +3,6 @@
 //! Formats, models, detectors and others are lists whose items have an [`Entry`]. `causet list`, `causet explain`, the
 //! manual's tables and the tests are derived from these lists.
 
-pub use causet_checkers::{no_such, suggest};
-
 /// Describes an entry of a registry.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct Entry {

@@ -13,8 +13,3 @@ pub mod node;
 #[cfg(feature = "serve")]
 pub mod runtime;
 pub mod sim;
-
-#[cfg(feature = "serve")]
-use causet_formats::{self as formats, durable};
-use causet_report::{registry, statistics, units};
-use causet_traces::{store, trace_context};

@@ -26,5 +26,3 @@ pub mod store;
 pub mod trace_context;
 #[doc(hidden)]
 pub mod transactions;
-
-use causet_report::{outcome, registry, statistics, units};

@@ -1,9 +1,9 @@
 //! The reads and changes of state that servers share.
 
-use super::execution::{Act, EventId, Execution, Party};
 use super::values::contains;
-use crate::formats::json_value;
 use causet_checkers::history::Value;
+use causet_execution::execution::{Act, EventId, Execution, Party};
+use causet_formats::json_value;
 
 pub(super) fn is_service(execution: &Execution<'_>, node: Party) -> bool {
     execution.is_service(node)

@@ -4,10 +4,11 @@
 
 use super::CheckedAs;
 use super::probe::{Change, MAX_CANDIDATES, Probe, of_example};
-use super::values::{OperationId, Writers, Written, granted, shows};
-use crate::outcome::Violation;
+use super::values::{Writers, Written, granted, shows};
 use causet_checkers::history::{History, Operation, Status, Value};
 use causet_checkers::order::Sort;
+use causet_execution::execution::OperationId;
+use causet_report::outcome::Violation;
 use std::collections::{BTreeMap, BTreeSet};
 
 /// Properties that let replicas lag, as long as they agree in the end.

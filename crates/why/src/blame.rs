@@ -11,12 +11,12 @@
 //! and the fault is unknown.
 
 use super::clues::Clues;
-use super::disturbances::{Disturbance, Trouble};
-use super::execution::{Act, EventId, Execution, MILLISECOND, Party};
 use super::place::{Ending, Place};
 use super::route::Route;
-use crate::formats::sidenotes::Sidenotes;
-use crate::outcome::{FaultWindow, WhyBasis};
+use causet_execution::disturbances::{Disturbance, Trouble};
+use causet_execution::execution::{Act, EventId, Execution, MILLISECOND, Party};
+use causet_formats::sidenotes::Sidenotes;
+use causet_report::outcome::{FaultWindow, WhyBasis};
 
 /// A fault acts some time after the nemesis has asked for it.
 const LAG: i64 = 50 * MILLISECOND;

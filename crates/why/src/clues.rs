@@ -3,15 +3,16 @@
 use super::accesses::{SharedState, is_service};
 use super::anomaly::Anomaly;
 use super::content::{is_json, opaque_parts};
-use super::disturbances::{Disturbance, Disturbances, Trouble};
-use super::execution::{Act, EventId, Execution, MILLISECOND, Party};
 use super::from_history::interval;
 use super::route::Route;
 use super::trail::{Holding, Tracker, Trail};
-use super::values::{OperationId, Writers, shows};
-use crate::outcome::WhyBasis;
+use super::values::{Writers, shows};
 use causet_checkers::history::{History, Status, Value};
 use causet_checkers::order::Sort;
+use causet_execution::disturbances::{Disturbance, Disturbances, Trouble};
+use causet_execution::execution::OperationId;
+use causet_execution::execution::{Act, EventId, Execution, MILLISECOND, Party};
+use causet_report::outcome::WhyBasis;
 use causet_traces::private::Privacy;
 use std::collections::BTreeSet;
 

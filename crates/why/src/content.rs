@@ -3,8 +3,8 @@
 //! JSON has the numbers of the protocol too, and the same value may be written to several keys. So each number comes with
 //! its field, and with whether it is in the part of the message that is about a key.
 
-use crate::formats::json_value;
 use causet_checkers::history::Value;
+use causet_formats::json_value;
 use causet_traces::carried::range;
 
 /// The length of the shortest text or list that is likely to be serialized data, and not a name or a tuple.

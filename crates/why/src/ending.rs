@@ -17,14 +17,14 @@
 
 use super::accesses::is_service;
 use super::clues::Clues;
-use super::disturbances::Disturbance;
 use super::place::{Ending, MAX_ADDITIONS, Place, at};
 use super::route::Route;
 use super::shared_state::Overwrite;
 use super::trail::Trail;
-use super::values::OperationId;
-use crate::outcome::Confidence::{High, Low, Medium};
-use crate::outcome::{Mechanism, WhyBasis};
+use causet_execution::disturbances::Disturbance;
+use causet_execution::execution::OperationId;
+use causet_report::outcome::Confidence::{High, Low, Medium};
+use causet_report::outcome::{Mechanism, WhyBasis};
 
 impl<'c> Ending<'c> {
     pub(super) fn of(clues: &'c Clues<'c>) -> Self {

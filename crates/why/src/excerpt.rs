@@ -2,11 +2,11 @@
 
 use super::blame::Blame;
 use super::clues::Clues;
-use super::execution::EventId;
 use super::place::{Ending, Place};
-use crate::outcome::{FaultWindow, RunExcerpt};
 use causet_checkers::beginning;
 use causet_execution::excerpt::{draw, with_partners};
+use causet_execution::execution::EventId;
+use causet_report::outcome::{FaultWindow, RunExcerpt};
 use causet_traces::private::secret_around;
 use std::collections::BTreeMap;
 

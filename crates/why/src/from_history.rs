@@ -1,10 +1,10 @@
 //! The run as far as a history alone shows it: calls and returns, and the nodes that the clients talked to.
 
-use super::draft::Draft;
-use super::execution::{Act, Activity, Event, Execution};
-use crate::formats::sidenotes::Sidenotes;
-use crate::outcome::WhyBasis;
 use causet_checkers::history::{History, OPEN};
+use causet_execution::draft::Draft;
+use causet_execution::execution::{Act, Activity, Event, Execution};
+use causet_formats::sidenotes::Sidenotes;
+use causet_report::outcome::WhyBasis;
 use std::collections::BTreeSet;
 
 /// The call and the return of an operation: times if the history has them, else positions.

@@ -2,16 +2,16 @@
 //!
 //! A reply is a part of the activity of its request. A journal does not say why a node sent any other message.
 
-use super::draft::Draft;
-use super::execution::{Act, Activity, ActivityId, Event, EventId, Execution, MILLISECOND, Party};
 use super::from_history::interval;
-use super::go_on;
-use super::values::OperationId;
-use crate::formats::journal::JournalEvent;
-use crate::outcome::WhyBasis;
 use causet_checkers::budget::Stop;
 use causet_checkers::history::{History, Status, Value};
 use causet_checkers::order::Sort;
+use causet_execution::draft::Draft;
+use causet_execution::execution::OperationId;
+use causet_execution::execution::{Act, Activity, ActivityId, Event, EventId, Execution, MILLISECOND, Party};
+use causet_execution::go_on;
+use causet_formats::journal::JournalEvent;
+use causet_report::outcome::WhyBasis;
 use std::collections::BTreeMap;
 
 /// The maximum time between a call and its request, beyond that of the first one.

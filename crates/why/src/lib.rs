@@ -43,22 +43,19 @@ mod unreadable;
 mod values;
 mod wording;
 
-use crate::formats::journal::JournalEvent;
-use crate::formats::sidenotes::Sidenotes;
-use crate::outcome::{CheckResult, Violation, Why};
-use crate::store::SpanStore;
 use anomaly::Anomaly;
 use causet_checkers::Query;
 use causet_checkers::budget::Stop;
 use causet_checkers::history::History;
-use causet_execution::{disturbances, draft, execution, from_spans, go_on};
-use causet_formats as formats;
-use causet_report::{outcome, units};
+use causet_execution::disturbances::Disturbances;
+use causet_execution::execution::Execution;
+use causet_execution::{from_spans, go_on};
+use causet_formats::journal::JournalEvent;
+use causet_formats::sidenotes::Sidenotes;
+use causet_report::outcome::{CheckResult, Violation, Why};
 use causet_traces::private::Privacy;
-use causet_traces::store;
+use causet_traces::store::SpanStore;
 use clues::Clues;
-use disturbances::Disturbances;
-use execution::Execution;
 pub use unreadable::unreadable_values;
 
 /// What is known about a run, beside its operations.

@@ -3,14 +3,14 @@
 //! It tries the operation's `span_id`, then `causet.op.*` attributes or `[extract]` rules, and then the only root span
 //! that starts and ends within 1 ms of the operation.
 
-use super::execution::MILLISECOND;
 use super::from_history::interval;
-use super::go_on;
-use super::values::OperationId;
-use crate::formats::sidenotes::Sidenotes;
-use crate::store::SpanStore;
 use causet_checkers::budget::Stop;
 use causet_checkers::history::{History, Value};
+use causet_execution::execution::MILLISECOND;
+use causet_execution::execution::OperationId;
+use causet_execution::go_on;
+use causet_formats::sidenotes::Sidenotes;
+use causet_traces::store::SpanStore;
 use std::collections::BTreeMap;
 
 /// By operation: the index of its span.

@@ -3,10 +3,10 @@
 //! For a stale read, these are "n3, handling `get`, answered `get → null`" and "n1, handling `put`, answered `put 4`".
 
 use crate::excerpt::short_name;
-use crate::execution::{Act, EventId};
 use crate::place::{Ending, Place};
 use crate::route::Route;
 use crate::story::Teller;
+use causet_execution::execution::{Act, EventId};
 use causet_report::outcome::{HandlerStep, Misstep, WhyBasis};
 
 impl Teller<'_> {

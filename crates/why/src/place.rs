@@ -2,12 +2,12 @@
 
 use super::accesses::Access;
 use super::clues::Clues;
-use super::disturbances::Disturbance;
-use super::execution::{EventId, Party};
 use super::route::Route;
 use super::shared_state::Overwrite;
-use super::values::OperationId;
-use crate::outcome::{Confidence, Mechanism};
+use causet_execution::disturbances::Disturbance;
+use causet_execution::execution::OperationId;
+use causet_execution::execution::{EventId, Party};
+use causet_report::outcome::{Confidence, Mechanism};
 
 /// The maximum number of additions to a counter that are looked at.
 pub(super) const MAX_ADDITIONS: usize = 5_000;

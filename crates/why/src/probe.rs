@@ -2,14 +2,14 @@
 //! write twice. This works for every model, and each answer can be checked.
 
 use super::CheckedAs;
-use super::values::OperationId;
-use crate::outcome::Violation;
 use causet_checkers::budget::Budget;
 use causet_checkers::history::{Complete, Completion, History, HistoryBuilder, OPEN, Operation, Status, Value};
 use causet_checkers::models::{self, Call};
 use causet_checkers::order::Sort;
 use causet_checkers::verdict::Verdict;
 use causet_checkers::{Query, Shrink};
+use causet_execution::execution::OperationId;
+use causet_report::outcome::Violation;
 use std::cell::Cell;
 use std::collections::BTreeSet;
 

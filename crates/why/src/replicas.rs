@@ -9,15 +9,15 @@
 //! the value (`wrong-local-state`). These answers have low confidence and no node.
 
 use super::clues::Clues;
-use super::disturbances::Disturbance;
-use super::execution::{EventId, Party};
 use super::place::{Ending, Place, at};
 use super::route::Route;
 use super::succession::Succession;
 use super::trail::{Holding, Trail};
 use super::values::shows;
-use crate::outcome::Confidence::{self, High, Low, Medium};
 use causet_checkers::history::Status;
+use causet_execution::disturbances::Disturbance;
+use causet_execution::execution::{EventId, Party};
+use causet_report::outcome::Confidence::{self, High, Low, Medium};
 use std::collections::btree_map::Entry;
 use std::collections::{BTreeMap, BTreeSet, VecDeque};
 

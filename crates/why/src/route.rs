@@ -1,9 +1,9 @@
 //! Follows one operation through a run: its requests, the messages that they caused, and the servers behind its result.
 
-use super::execution::{Act, EventId, Execution, Party};
-use super::values::OperationId;
-use crate::outcome::WhyBasis;
 use causet_checkers::history::{History, OPEN};
+use causet_execution::execution::OperationId;
+use causet_execution::execution::{Act, EventId, Execution, Party};
+use causet_report::outcome::WhyBasis;
 use std::collections::{BTreeMap, BTreeSet};
 
 /// How many messages, and how long a chain of them, count as caused by a request.

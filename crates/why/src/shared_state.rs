@@ -5,11 +5,12 @@
 
 use super::accesses::{Access, Kind, SharedState, access, field, is_service};
 use super::clues::Clues;
-use super::execution::{Act, EventId, Execution, Party};
 use super::route::Route;
 use super::trail::Trail;
-use super::values::{OperationId, contains, named_by};
+use super::values::{contains, named_by};
 use causet_checkers::history::{Status, Value};
+use causet_execution::execution::OperationId;
+use causet_execution::execution::{Act, EventId, Execution, Party};
 use std::collections::BTreeMap;
 
 /// How many of the last reads of a node can be behind its write, since it serves several clients at once.

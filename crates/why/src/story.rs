@@ -7,20 +7,20 @@
 use super::blame::Blame;
 use super::clues::Clues;
 use super::content::word;
-use super::disturbances::{Disturbance, Trouble};
 use super::excerpt::{self, MAX_VALUE, short, short_name};
-use super::execution::{Act, EventId, Execution, Party};
 use super::from_history::interval;
 use super::place::{Ending, Place};
 use super::route::Route;
 use super::trail::Holding;
-use super::values::OperationId;
-use crate::formats::sidenotes::Sidenotes;
-use crate::outcome::{FaultWindow, ValueHolder, Why, WhyBasis, WhyStep};
-use crate::units::{counted, show_duration};
 use causet_checkers::explain::etcd_words;
 use causet_checkers::history::{Status, Value};
 use causet_checkers::order::Sort;
+use causet_execution::disturbances::{Disturbance, Trouble};
+use causet_execution::execution::OperationId;
+use causet_execution::execution::{Act, EventId, Execution, Party};
+use causet_formats::sidenotes::Sidenotes;
+use causet_report::outcome::{FaultWindow, ValueHolder, Why, WhyBasis, WhyStep};
+use causet_report::units::{counted, show_duration};
 
 /// The maximum number of parts of a long transaction in a step.
 const MAX_PARTS: usize = 3;

@@ -4,12 +4,13 @@
 //! leader and n3 took over. If they are n1, n3, n2, n1, n3, there is no leader.
 
 use crate::clues::Clues;
-use crate::execution::{EventId, Party};
 use crate::route::Route;
 use crate::trail::Trail;
-use crate::values::{OperationId, Writers};
+use crate::values::Writers;
 use causet_checkers::history::Status;
 use causet_checkers::order::Sort;
+use causet_execution::execution::OperationId;
+use causet_execution::execution::{EventId, Party};
 
 /// The maximum number of writes that are followed, the nearest to the wrong result.
 const MAX_WRITES: usize = 24;

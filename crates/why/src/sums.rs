@@ -7,12 +7,12 @@
 
 use super::clues::Clues;
 use super::content;
-use super::execution::{EventId, Party};
 use super::place::{Ending, MAX_ADDITIONS, Place};
 use super::route::Route;
-use crate::formats::json_value;
-use crate::outcome::Confidence;
 use causet_checkers::history::{Status, Value};
+use causet_execution::execution::{EventId, Party};
+use causet_formats::json_value;
+use causet_report::outcome::Confidence;
 use std::collections::BTreeMap;
 
 /// The maximum number of messages to a server that are read.

@@ -5,12 +5,12 @@
 
 use super::accesses::only_names;
 use super::content::{self, Atom, has_word, is_json};
-use super::execution::{Act, Event, EventId, Execution, MILLISECOND, Party};
 use super::from_history::interval;
 use super::route::Route;
 use super::values::{Written, named_by};
-use crate::formats::json_value;
 use causet_checkers::history::{History, Value};
+use causet_execution::execution::{Act, Event, EventId, Execution, MILLISECOND, Party};
+use causet_formats::json_value;
 use causet_traces::carried::ANY;
 use std::cell::RefCell;
 use std::collections::{BTreeMap, BTreeSet};

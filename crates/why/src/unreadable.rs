@@ -2,10 +2,10 @@
 
 use super::content::is_json;
 use super::excerpt::short;
-use crate::formats::json_value;
-use crate::store::{Any, SpanStore};
 use causet_checkers::budget::Stop;
+use causet_formats::json_value;
 use causet_traces::carried::{ATTRIBUTE, range};
+use causet_traces::store::{Any, SpanStore};
 
 /// What is wrong with the first such attribute, and how many there are.
 pub fn unreadable_values(spans: &SpanStore, stop: &Stop) -> Option<String> {

@@ -7,7 +7,7 @@ use causet_checkers::order::Sort;
 use std::collections::{BTreeMap, BTreeSet};
 
 /// An index into the history.
-pub(super) use causet_execution::execution::OperationId;
+use causet_execution::execution::OperationId;
 
 /// The values of one object in an input or output, in order.
 struct Shown<'h> {

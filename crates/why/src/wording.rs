@@ -9,16 +9,16 @@
 use super::accesses::{Access, Kind};
 use super::content::word;
 use super::excerpt::{short, short_name};
-use super::execution::{Act, EventId, Party};
 use super::place::{Ending, Place};
 use super::route::Route;
 use super::shared_state::Overwrite;
 use super::story::{Line, Teller, listed, short_around, time_span};
 use super::trail::{Holding, Trail};
 use super::values::{Written, shows};
-use crate::outcome::WhyBasis;
-use crate::units::counted;
 use causet_checkers::history::Value;
+use causet_execution::execution::{Act, EventId, Party};
+use causet_report::outcome::WhyBasis;
+use causet_report::units::counted;
 use std::collections::BTreeSet;
 
 /// The maximum number of servers that a step gives with their times.

@@ -4,7 +4,6 @@ use crate::cli::args::{self, Global, severity};
 use crate::cli::ids::Ids;
 use crate::cli::{limits, misplaced, rows};
 use causet_formats::KeyMode;
-pub(super) use causet_pipeline::quoted;
 use causet_pipeline::{self as pipeline, AnalyzeOptions, Context, Moment};
 use causet_report::outcome::{Report, Severity};
 

@@ -5,9 +5,9 @@ use crate::cli::definitions::{self, Definition};
 use crate::cli::ids::Ids;
 use crate::cli::output::print;
 use crate::cli::registries::{self, Page};
+use causet_checkers::no_such;
 use causet_render::OWN_RULES;
 use causet_report::outcome::Doubt;
-use causet_report::registry::no_such;
 use clap::CommandFactory;
 
 #[derive(Clone, Debug, clap::Args)]

@@ -4,8 +4,8 @@ use super::simulate::system;
 use crate::cli::args::{Global, Reporting};
 use crate::cli::ids::Ids;
 use crate::cli::limits;
+use causet_checkers::no_such;
 use causet_pipeline as pipeline;
-use causet_report::registry::no_such;
 use causet_systems::algorithms;
 use causet_systems::node::{Mutant, System};
 

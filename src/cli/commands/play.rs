@@ -3,11 +3,11 @@
 use crate::cli::args::{Global, Reporting};
 use crate::cli::ids::Ids;
 use crate::cli::{limits, output, registries};
+use causet_checkers::no_such;
 use causet_formats::edited::read_text;
 use causet_lab::{Experiment, Script, files};
 use causet_pipeline::{self as pipeline, SimulateOptions};
 use causet_report::outcome::{LabReport, Report};
-use causet_report::registry::no_such;
 use causet_systems::algorithms;
 use causet_systems::node::Mutant;
 use std::io::{self, BufRead};

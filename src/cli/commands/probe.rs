@@ -45,9 +45,10 @@ pub(in crate::cli) fn run(args: &Arguments, global: &Global) -> Result<u8, Strin
 
 #[cfg(feature = "probe")]
 fn probe(args: &Arguments, context: &Context) -> Result<Report, String> {
-    use causet_harness::probe::{DatabaseUrl, IsolationSetting, ProbedDatabase};
+    use causet_harness::probe::{IsolationSetting, ProbedDatabase};
     use causet_harness::runner::{ClusterUnderTest, HISTORY_FILE};
     use causet_pipeline::ClusterTest;
+    use causet_platform::database::DatabaseUrl;
     use causet_report::outcome::RemarkKind;
 
     const RATE: u32 = 1000;

@@ -3,8 +3,8 @@
 use crate::cli::args::Global;
 use crate::cli::ids::Ids;
 use crate::cli::{limits, notes, output};
+use causet_checkers::no_such;
 use causet_lab::files::mutant_of;
-use causet_report::registry::no_such;
 use causet_report::units::duration;
 use causet_systems::algorithms;
 use causet_systems::node::{System, SystemInfo};

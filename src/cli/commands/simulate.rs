@@ -3,13 +3,13 @@
 use crate::cli::args::{Global, Reporting};
 use crate::cli::ids::Ids;
 use crate::cli::limits;
+use causet_checkers::no_such;
 use causet_formats::edited::read_text;
 use causet_harness::maelstrom::SimulatedProgram;
 use causet_lab::{self as lab, Experiment, Exploration, FaultList, Specified, files};
 use causet_pipeline::{self as pipeline, Context, SimulateOptions, quoted};
 use causet_pipeline::{ProgramOptions, ProgramSimulation, RequiredFaults, require_faults};
 use causet_report::outcome::{LabReport, Report};
-use causet_report::registry::no_such;
 use causet_report::units::duration;
 use causet_systems::algorithms;
 use causet_systems::node::{Cluster, System};

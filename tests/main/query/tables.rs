@@ -2,10 +2,11 @@
 
 use crate::kit::{Desk, Launch, Ran, attribute, causet, export, run};
 use causet_formats::query::polars::prelude::DataType;
-use causet_formats::query::{attribute_keys, span_frame};
+use causet_formats::query::span_frame;
 use causet_pipeline::{self as pipeline, Context, Inputs, QueryOptions};
 use causet_render::{self as report, Look};
 use causet_report::outcome::Report;
+use causet_traces::conditions::attribute_keys;
 use serde_json::{Value, json};
 use unicode_width::UnicodeWidthStr;
 

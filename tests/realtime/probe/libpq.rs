@@ -3,7 +3,8 @@
 use super::servers::{ENCODED_PASSWORD, PASSWORD, Postgres, certificate, free_port};
 use crate::kit::Desk;
 use crate::run::{finish, trial};
-use causet_harness::probe::{DatabaseUrl, ProbedDatabase};
+use causet_harness::probe::ProbedDatabase;
+use causet_platform::database::DatabaseUrl;
 use std::process::Command;
 use std::time::Duration;
 

@@ -2,7 +2,7 @@
 //! passes, unless `CAUSET_SERVERS` names that server.
 
 use crate::kit::{Desk, until};
-use causet_harness::runner::ChildProcess;
+use causet_platform::child::ChildProcess;
 use std::fs::{self, File};
 use std::io::Write;
 use std::net::TcpListener;

@@ -2,8 +2,8 @@
 
 use super::{Database, Dialect};
 use crate::kit::Desk;
-use causet_harness::probe::DatabaseUrl;
-use causet_harness::probe::connection::{SqlConnection, SqlFailure};
+use causet_platform::database::DatabaseUrl;
+use causet_platform::database::connection::{SqlConnection, SqlFailure};
 use std::io::{BufRead, BufReader, Read, Write};
 use std::net::{TcpListener, TcpStream};
 use std::sync::{Arc, Mutex};

@@ -2,7 +2,7 @@
 
 use super::application::{Application, Reply, Sql, Workers, spawn};
 use super::{Database, Dialect, Ending, Recorder};
-use causet_harness::probe::connection::SqlFailure;
+use causet_platform::database::connection::SqlFailure;
 use std::sync::atomic::{AtomicU32, Ordering};
 use std::time::Duration;
 

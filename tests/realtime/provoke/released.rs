@@ -6,7 +6,7 @@ use crate::kit::Desk;
 use crate::kit::released::{RELEASE_0_1_4, RELEASE_0_1_5, assert_report_is_kept, stored_by};
 use crate::kit::verdicts::{assert_kept, listed_facts};
 use crate::probe::servers::program;
-use causet_harness::probe::connection::SqlFailure;
+use causet_platform::database::connection::SqlFailure;
 use std::fs;
 use std::path::Path;
 use std::process::Command;

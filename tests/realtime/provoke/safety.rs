@@ -4,7 +4,7 @@ use super::application::{Application, Reply, Workers};
 use super::{Database, Dialect, Ending, Recorder, causet, twins};
 use crate::kit::until;
 use crate::signal;
-use causet_harness::probe::DatabaseUrl;
+use causet_platform::database::DatabaseUrl;
 use std::io::Write;
 
 #[test]

@@ -2,7 +2,7 @@
 
 use super::application::{Application, Reply, Sql, Workers, spawn};
 use super::{Database, Dialect, Recorder};
-use causet_harness::probe::connection::SqlFailure;
+use causet_platform::database::connection::SqlFailure;
 use std::collections::BTreeSet;
 use std::hash::{BuildHasher, RandomState};
 use std::sync::Mutex;

@@ -4,7 +4,7 @@ use super::application::{Application, Reply, Sql, Workers};
 use super::{Database, Dialect, Recorder};
 use crate::kit::{Draws, Random};
 use crate::probe::servers::program;
-use causet_harness::probe::DatabaseUrl;
+use causet_platform::database::DatabaseUrl;
 use std::collections::BTreeMap;
 use std::process::Command;
 use std::sync::{Arc, Mutex};

@@ -8,12 +8,12 @@
 //! span did. Traces are compared with others of the same kind, because each kind has attributes
 //! of its own (the test of Mantel and Haenszel, 1959).
 
-use crate::calls::{Failures, Family, RequestKinds};
 use crate::change::{CHANCE, Slowdown};
-use crate::outcome::{Distinction, SelectionValue, TraceGroup};
-use crate::statistics::{grouped, quantile, sorted, two_sided};
-use crate::store::{Any, Rows, SpanStore, StoredSpan, Sym};
 use causet_checkers::order::Sort;
+use causet_report::outcome::{Distinction, SelectionValue, TraceGroup};
+use causet_report::statistics::{grouped, quantile, sorted, two_sided};
+use causet_traces::calls::{Failures, Family, RequestKinds};
+use causet_traces::store::{Any, Rows, SpanStore, StoredSpan, Sym};
 use foldhash::fast::RandomState;
 use foldhash::{HashMap, HashSet, HashSetExt};
 use indexmap::IndexMap;

@@ -1,11 +1,11 @@
 //! The calls of a group of traces, by caller, callee and operation.
 
-use crate::calls::{Call, Family, Operation, Sampling};
-use crate::causal::span_ref;
-use crate::outcome::{CallStats, SpanRef, TimeWindow};
-use crate::statistics::{collected, hashed, mixed, nearest_rank, quantile, sorted};
-use crate::store::{SpanKind, SpanStore, StoredSpan, Sym};
 use causet_checkers::order::Sort;
+use causet_report::outcome::{CallStats, SpanRef, TimeWindow};
+use causet_report::statistics::{collected, hashed, mixed, nearest_rank, quantile, sorted};
+use causet_traces::calls::{Call, Family, Operation, Sampling};
+use causet_traces::causal::span_ref;
+use causet_traces::store::{SpanKind, SpanStore, StoredSpan, Sym};
 use serde::{Deserialize, Serialize};
 use std::collections::BTreeMap;
 use std::ops::AddAssign;

@@ -8,9 +8,9 @@ use super::number::Number;
 use super::replaced_ids::ReplacedIds;
 use super::siblings::spread_errors;
 use crate::change::{self, CHANCE};
-use crate::outcome::{Aspect, CallChange, ChangeKind, Changes, Coverage, Doubt, Severity};
-use crate::statistics::grouped;
 use causet_checkers::order::Sort;
+use causet_report::outcome::{Aspect, CallChange, ChangeKind, Changes, Coverage, Doubt, Severity};
+use causet_report::statistics::grouped;
 use std::cmp::Reverse;
 use std::collections::BTreeSet;
 

@@ -2,7 +2,7 @@
 
 use super::calls::Group;
 use crate::change::{self, Durations, MAX_WEIGHT, Slowdown, severity_of_failures, shares_differ};
-use crate::outcome::{Aspect, Severity};
+use causet_report::outcome::{Aspect, Severity};
 
 /// A significant difference.
 pub(super) struct Difference {

@@ -5,8 +5,8 @@
 use super::calls::{CallKind, Calls, PerTrace};
 use super::difference::Difference;
 use crate::change::{LOW_SLOWDOWN, MAX_WEIGHT};
-use crate::outcome::{Aspect, Severity};
-use crate::statistics::two_sided;
+use causet_report::outcome::{Aspect, Severity};
+use causet_report::statistics::two_sided;
 use std::collections::BTreeSet;
 use std::iter::Sum;
 use std::ops::{Add, Sub};

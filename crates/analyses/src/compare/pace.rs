@@ -11,13 +11,13 @@
 //!   delay is judged by the others alone: of a few steps, it would be that quartile itself.
 
 use super::number::severity_of_number;
-use crate::calls::Family;
 use crate::change::{NOTICEABLE_SLOWDOWN, severity_of_failures};
-use crate::outcome::{Aspect, CallChange, Changes, Confidence, RootCause, Severity};
-use crate::statistics::{Histogram, grouped, nearest_rank};
-use crate::store::{SpanStore, StoredSpan, Sym};
 use causet_checkers::order::Sort;
+use causet_report::outcome::{Aspect, CallChange, Changes, Confidence, RootCause, Severity};
+use causet_report::statistics::{Histogram, grouped, nearest_rank};
+use causet_traces::calls::Family;
 use causet_traces::ids::{self, IdStyles};
+use causet_traces::store::{SpanStore, StoredSpan, Sym};
 use foldhash::fast::RandomState;
 use indexmap::IndexSet;
 use serde::{Deserialize, Serialize};

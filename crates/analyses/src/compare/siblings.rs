@@ -8,7 +8,7 @@
 use super::calls::{CallKind, Calls, Group};
 use super::difference::{Difference, errors};
 use crate::change::{CHANCE, shares_differ};
-use crate::statistics::hashed;
+use causet_report::statistics::hashed;
 use causet_traces::calls::Operation;
 use causet_traces::ids::{self, ID_PLACEHOLDER, IdStyles, SEVERAL_NAMES};
 use std::collections::{BTreeMap, BTreeSet};

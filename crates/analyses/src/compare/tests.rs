@@ -1,9 +1,9 @@
 //! Made-up traffic with known differences, and without any.
 
 use super::*;
-use crate::calls::Family;
-use crate::outcome::{Aspect, ChangeKind, Severity, TraceGroup};
-use crate::store::{Any, NewSpan, SpanStore, StoreBuilder};
+use causet_report::outcome::{Aspect, ChangeKind, Severity, TraceGroup};
+use causet_traces::calls::Family;
+use causet_traces::store::{Any, NewSpan, SpanStore, StoreBuilder};
 
 /// What can be different in some traces.
 #[derive(Clone, Copy, Default)]

@@ -1,9 +1,9 @@
 //! The calls of groups of traces in a form that can be merged, with histograms in the place of durations.
 
 use super::calls::{CallKind, Calls, Group, Part, PerTrace};
-use crate::calls::Operation;
-use crate::outcome::{CallStats, SpanRef, TimeWindow};
-use crate::statistics::Histogram;
+use causet_report::outcome::{CallStats, SpanRef, TimeWindow};
+use causet_report::statistics::Histogram;
+use causet_traces::calls::Operation;
 use serde::{Deserialize, Serialize};
 use std::collections::BTreeMap;
 

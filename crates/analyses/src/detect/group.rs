@@ -3,14 +3,14 @@
 use super::Finding;
 use super::tally::{Counts, Key};
 use super::{Detector, Tally, Thresholds, View};
-use crate::calls::waiting::is_leaked;
-use crate::outcome::{Evidence, Severity, SpanRef, fingerprint};
-use crate::statistics::{covered, grouped};
-use crate::store::{SpanKind, SpanStore, StoredSpan, Sym};
-pub(super) use crate::units::counted;
+use causet_report::outcome::{Evidence, Severity, SpanRef, fingerprint};
+use causet_report::statistics::{covered, grouped};
+pub(super) use causet_report::units::counted;
+use causet_traces::calls::waiting::is_leaked;
+use causet_traces::store::{SpanKind, SpanStore, StoredSpan, Sym};
 use std::hash::Hash;
 
-pub(super) use crate::units::show_duration as duration;
+pub(super) use causet_report::units::show_duration as duration;
 
 /// A number as evidence.
 pub(super) fn evidence(name: &str, value: f64, unit: &str) -> Evidence {
@@ -19,7 +19,7 @@ pub(super) fn evidence(name: &str, value: f64, unit: &str) -> Evidence {
 
 /// `1 of 3 calls`, `1 of 1 call`.
 pub(super) fn some_of(part: u64, all: u64, noun: &str) -> String {
-    format!("{} of {}", crate::units::show_count(part), counted(all, noun))
+    format!("{} of {}", causet_report::units::show_count(part), counted(all, noun))
 }
 
 /// How severe a problem is, a sentence about it, and its numbers.
@@ -153,5 +153,5 @@ pub(super) fn outgoing_calls(view: &View<'_>, least: usize, mut found: impl FnMu
 /// The greatest number of spans that run at the same time.
 pub(super) fn at_once(store: &SpanStore, spans: &[u32]) -> usize {
     let spans = spans.iter().map(|&span| store.span(span as usize));
-    crate::statistics::at_once(spans.map(|span| (span.start(), span.start() + span.duration())))
+    causet_report::statistics::at_once(spans.map(|span| (span.start(), span.start() + span.duration())))
 }

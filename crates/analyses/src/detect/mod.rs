@@ -28,14 +28,14 @@ pub use settings::{Settings, Threshold, Thresholds};
 pub use tally::Tally;
 pub use unexamined::Unexamined;
 
-use crate::calls::{Account, Call, CallTable, Family, Identity, Operation};
-use crate::causal::CausalOutline;
-use crate::outcome::{ServerAccount, Severity, SpanRef};
-use crate::registry::Entry;
-use crate::store::{SpanStore, StoredSpan, Watermark};
 use causet_checkers::budget::Stop;
 use causet_checkers::order::Sort;
 use causet_report::outcome::Finding;
+use causet_report::outcome::{ServerAccount, Severity, SpanRef};
+use causet_report::registry::Entry;
+use causet_traces::calls::{Account, Call, CallTable, Family, Identity, Operation};
+use causet_traces::causal::CausalOutline;
+use causet_traces::store::{SpanStore, StoredSpan, Watermark};
 use consensus::Cluster;
 use rayon::prelude::*;
 use serde::{Deserialize, Serialize};
@@ -50,8 +50,8 @@ mod prelude {
     pub(super) use super::group::*;
     pub(super) use super::tally::*;
     pub(super) use super::{Detector, Finding, Tally, Thresholds, View, threshold};
-    pub(super) use crate::outcome::{Evidence, Severity};
-    pub(super) use crate::registry::Entry;
+    pub(super) use causet_report::outcome::{Evidence, Severity};
+    pub(super) use causet_report::registry::Entry;
 }
 
 /// All detectors, in the order in which they run.

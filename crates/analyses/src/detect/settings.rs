@@ -1,7 +1,8 @@
 //! Thresholds: what each detector lets users set, and the values that they set.
 
 use super::{CONSENSUS_TERMS, Detector, by_id};
-use crate::registry::{no_such, suggest};
+use causet_checkers::no_such;
+use causet_checkers::suggest;
 use causet_report::outcome::Severity;
 use std::collections::BTreeMap;
 

@@ -2,10 +2,10 @@
 //! to the store, and its size depends on the number of operations and hosts, not of spans.
 
 use super::{OperationSpans, View};
-use crate::causal::span_ref;
-use crate::outcome::SpanRef;
-use crate::statistics::{Histogram, grouped, mixed};
-use crate::store::{SpanStore, StoredSpan, Sym};
+use causet_report::outcome::SpanRef;
+use causet_report::statistics::{Histogram, grouped, mixed};
+use causet_traces::causal::span_ref;
+use causet_traces::store::{SpanStore, StoredSpan, Sym};
 use serde::{Deserialize, Serialize};
 use std::collections::BTreeMap;
 use std::collections::btree_map::Entry;
@@ -102,7 +102,7 @@ pub(super) struct FoundSpan {
 pub(super) struct Note {
     /// Text for the title of the finding.
     pub text: String,
-    /// See [`crate::outcome::Finding::cause`].
+    /// See [`causet_report::outcome::Finding::cause`].
     pub cause: Option<SpanRef>,
 }
 

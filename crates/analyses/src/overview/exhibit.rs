@@ -3,14 +3,17 @@
 use super::extent;
 use super::linked::LinkedTrace;
 use super::nodes::Nodes;
-use crate::calls::{Failures, Family, raised_at};
-use crate::latency::{TracePath, self_times};
-use crate::outcome::{Answer, CallChange, ExceptionGroup, Exhibits, Glance, Pairs, Report, ShownSpan, ShownTrace};
-use crate::private::Privacy;
-use crate::store::{Any, Rows, SpanStore, StoredSpan};
 use causet_checkers::order::Sort;
 use causet_checkers::shorten;
+use causet_report::outcome::{
+    Answer, CallChange, ExceptionGroup, Exhibits, Glance, Pairs, Report, ShownSpan, ShownTrace,
+};
+use causet_report::stacks::raised_at;
+use causet_traces::calls::{Failures, Family};
 use causet_traces::conditions::ExceptionField;
+use causet_traces::latency::{TracePath, self_times};
+use causet_traces::private::Privacy;
+use causet_traces::store::{Any, Rows, SpanStore, StoredSpan};
 use std::cmp::Reverse;
 use std::collections::{BTreeMap, BTreeSet};
 

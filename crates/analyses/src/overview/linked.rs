@@ -1,8 +1,8 @@
 //! A trace with the jobs that continue it in linked traces, as one tree.
 
-use crate::calls::Family;
-use crate::calls::waiting::{aligned, offset_after};
-use crate::store::{SpanStore, StoredSpan};
+use causet_traces::calls::Family;
+use causet_traces::calls::waiting::{aligned, offset_after};
+use causet_traces::store::{SpanStore, StoredSpan};
 use foldhash::{HashMap, HashSet};
 
 pub(super) struct LinkedTrace<'a> {

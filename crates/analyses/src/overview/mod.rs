@@ -17,16 +17,18 @@ pub use {
     waterfall::{span_events, span_nodes},
 };
 
-use crate::calls::waiting::aligned;
-use crate::calls::{Call, Failures, Family, Gap, Operation, ServiceCalls, ServiceGraph, SpanWeights, UnservedCalls};
-use crate::causal::{CausalOutline, Diagnosis, ExactOrder, span_ref};
-use crate::latency::{Bottlenecks, TracePath, costliest_requests};
-use crate::outcome::{
+use causet_checkers::order::Sort;
+use causet_report::outcome::{
     Analysis, CausalSummary, Changes, Dependency, ExactSummary, OperationStats, PathStep, SpanRef, Summary, Tables,
 };
-use crate::statistics::grouped;
-use crate::store::{SpanKind, SpanStore, StoredSpan, Sym};
-use causet_checkers::order::Sort;
+use causet_report::statistics::grouped;
+use causet_traces::calls::waiting::aligned;
+use causet_traces::calls::{
+    Call, Failures, Family, Gap, Operation, ServiceCalls, ServiceGraph, SpanWeights, UnservedCalls,
+};
+use causet_traces::causal::{CausalOutline, Diagnosis, ExactOrder, span_ref};
+use causet_traces::latency::{Bottlenecks, TracePath, costliest_requests};
+use causet_traces::store::{SpanKind, SpanStore, StoredSpan, Sym};
 use slowest::slowest;
 use std::collections::{BTreeMap, BTreeSet};
 

@@ -1,6 +1,6 @@
 //! The names of nodes in waterfalls.
 
-use crate::store::{SpanStore, StoredSpan, Sym};
+use causet_traces::store::{SpanStore, StoredSpan, Sym};
 use std::collections::{BTreeMap, BTreeSet};
 
 /// The length of a UUID as text, and that of its first group, which is enough to tell a few of them apart.

@@ -2,12 +2,12 @@
 
 use super::linked::LinkedTrace;
 use super::{SLOWEST, extent, path_steps};
-use crate::calls::Family;
-use crate::causal::{CausalOutline, span_ref};
-use crate::latency::TracePath;
-use crate::outcome::SlowTrace;
-use crate::store::{SpanStore, StoredSpan};
 use causet_checkers::order::Sort;
+use causet_report::outcome::SlowTrace;
+use causet_traces::calls::Family;
+use causet_traces::causal::{CausalOutline, span_ref};
+use causet_traces::latency::TracePath;
+use causet_traces::store::{SpanStore, StoredSpan};
 use foldhash::HashSet;
 use std::cmp::Reverse;
 

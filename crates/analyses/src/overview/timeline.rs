@@ -1,9 +1,9 @@
 //! Traces, failures and durations over time.
 
-use crate::calls::Family;
-use crate::outcome::{Interval, Timeline};
-use crate::statistics::{quantile, sorted};
-use crate::store::SpanStore;
+use causet_report::outcome::{Interval, Timeline};
+use causet_report::statistics::{quantile, sorted};
+use causet_traces::calls::Family;
+use causet_traces::store::SpanStore;
 
 /// How many intervals.
 const INTERVALS: u64 = 50;

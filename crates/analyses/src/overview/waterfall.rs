@@ -2,13 +2,15 @@
 
 use super::nodes::Nodes;
 use super::{extent, path_steps};
-use crate::calls::Failures;
-use crate::calls::waiting::aligned;
-use crate::causal::{CausalOutline, Diagnosis, TraceProblem, span_ref};
-use crate::latency::TracePath;
-use crate::outcome::{LinkDirection, ProblemCount, SpanRef, TimedEvent, Waterfall, WaterfallLink, WaterfallRow};
-use crate::store::{Event, LogKeys, SpanId, SpanStore, StoredSpan};
 use causet_checkers::order::Sort;
+use causet_report::outcome::{
+    LinkDirection, ProblemCount, SpanRef, TimedEvent, Waterfall, WaterfallLink, WaterfallRow,
+};
+use causet_traces::calls::Failures;
+use causet_traces::calls::waiting::aligned;
+use causet_traces::causal::{CausalOutline, Diagnosis, TraceProblem, span_ref};
+use causet_traces::latency::TracePath;
+use causet_traces::store::{Event, LogKeys, SpanId, SpanStore, StoredSpan};
 use foldhash::{HashMap, HashMapExt, HashSet};
 use std::collections::BTreeMap;
 

@@ -12,9 +12,9 @@ use super::measures::point::Point;
 use super::measures::timing::Place;
 use super::share::Share;
 use super::suspect::{Facts, Suspect};
-use crate::calls::Operation;
 use crate::change::{Slowdown, severity_of_failures};
-use crate::outcome::{Confidence, Footprint, Impact, Quotation, Severity};
+use causet_report::outcome::{Confidence, Footprint, Impact, Quotation, Severity};
+use causet_traces::calls::Operation;
 use std::ops::Range;
 
 /// Maximum number of changes whose spans are the examples of a cause.

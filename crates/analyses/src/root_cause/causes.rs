@@ -12,8 +12,8 @@ use super::significance::{MIN_REQUESTS, Test};
 use super::suspect::{Facts, Suspect};
 use super::{MAX_CAUSES, confidence, score};
 use crate::change::{HIGH_SLOWDOWN, MAX_WEIGHT, Slowdown};
-use crate::outcome::Confidence;
 use causet_checkers::order::Sort;
+use causet_report::outcome::Confidence;
 use std::collections::BTreeMap;
 
 /// A node of a cluster is the cause if its clues weigh this many times as much as those of the others, on average.

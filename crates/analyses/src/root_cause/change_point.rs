@@ -14,8 +14,8 @@ use super::shift::{MIN_EFFECT, weight};
 use super::suspect::Reach;
 use super::traffic::Traffic;
 use crate::change::{CHANCE, RESOLUTION_MS, Slowdown};
-use crate::outcome::Comparison;
 use causet_checkers::order::Sort;
+use causet_report::outcome::Comparison;
 use rayon::prelude::*;
 
 /// A stretch has at least this many traces, or else a quarter of all.

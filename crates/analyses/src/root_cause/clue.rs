@@ -6,7 +6,7 @@ use super::measures::timing::Place;
 use super::share::Share;
 use super::shift::Shift;
 use super::traffic::Traffic;
-use crate::calls::Operation;
+use causet_traces::calls::Operation;
 
 /// Evidence against a service, or against one of its instances.
 #[derive(Clone, Debug)]

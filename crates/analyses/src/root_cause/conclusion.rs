@@ -16,10 +16,10 @@ use super::rules::Rule;
 use super::significance::MIN_REQUESTS;
 use super::suspect::Reach;
 use super::{MAX_CAUSES, causes, finding, monotonic, score};
-use crate::calls::Operation;
 use crate::change::{HIGH_SLOWDOWN, MEDIUM_SLOWDOWN, Slowdown};
-use crate::outcome::{Analysis, Comparison, Confidence, Finding};
 use causet_checkers::order::Sort;
+use causet_report::outcome::{Analysis, Comparison, Confidence, Finding};
+use causet_traces::calls::Operation;
 use std::cell::LazyCell;
 
 /// A cause, with what decides its place among those of other comparisons.
@@ -245,7 +245,7 @@ impl<'a> Conclusion<'a> {
         analysis.findings.extend(self.passing);
         analysis.root_causes = finding::reported(&causes);
         analysis.affected = causes.first().and_then(|first| {
-            Some(crate::outcome::AffectedTraces { impact: first.impact.clone()?, ids: first.affected.clone() })
+            Some(causet_report::outcome::AffectedTraces { impact: first.impact.clone()?, ids: first.affected.clone() })
         });
     }
 }

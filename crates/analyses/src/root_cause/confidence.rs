@@ -14,7 +14,7 @@ use super::rules::Rule;
 use super::significance::MIN_REQUESTS;
 use super::suspect::Suspect;
 use crate::change::{HIGH_SLOWDOWN, NOTICEABLE_SLOWDOWN};
-use crate::outcome::Confidence;
+use causet_report::outcome::Confidence;
 use std::collections::BTreeSet;
 
 /// The confidence in one of the proven suspects, whose telling clue is given.

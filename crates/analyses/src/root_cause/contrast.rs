@@ -5,10 +5,10 @@ use super::rules::Rule;
 use super::samples::Samples;
 use super::shift::Shift;
 use super::traffic::Traffic;
-use crate::calls::Operation;
 use crate::change::{
     CRITICAL_SLOWDOWN, HIGH_SLOWDOWN, LOW_SLOWDOWN, MEDIUM_SLOWDOWN, MIN_RISE, NOTICEABLE_SLOWDOWN, Slowdown,
 };
+use causet_traces::calls::Operation;
 use std::collections::BTreeSet;
 
 /// What is taken for normal, from the most reliable to the least.

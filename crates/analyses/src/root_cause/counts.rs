@@ -4,9 +4,9 @@ use super::calls::Calls;
 use super::calls::setting::Setting;
 use super::census::{Answer, Asked, Census, Compared, Poll, Sides};
 use super::{Explained, Steps, Traffic, add_differences, change_point, name_examples, unaided};
-use crate::calls::Family;
-use crate::outcome::Analysis;
-use crate::store::SpanStore;
+use causet_report::outcome::Analysis;
+use causet_traces::calls::Family;
+use causet_traces::store::SpanStore;
 use serde::{Deserialize, Serialize};
 
 /// What each part is asked.
@@ -99,8 +99,8 @@ fn polled<T, E>(
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::statistics::mixed;
-    use crate::store::{NewSpan, StoreBuilder};
+    use causet_report::statistics::mixed;
+    use causet_traces::store::{NewSpan, StoreBuilder};
     use std::convert::Infallible;
 
     /// More than are drawn for the timeline, and than are looked at of one kind.

@@ -1,7 +1,7 @@
 //! Samples of traces. A hash of its id decides on each trace, so neither their order nor a load balancer's turns matter.
 
 use super::steps::Steps;
-use crate::statistics::mixed;
+use causet_report::statistics::mixed;
 use serde::{Deserialize, Serialize};
 use std::collections::BTreeMap;
 
@@ -62,7 +62,7 @@ impl<T: Copy + Ord, const MOST: usize> Drawn<T, MOST> {
     }
 
     pub(super) fn ascending(&self) -> Vec<T> {
-        crate::statistics::sorted(self.kept.iter().map(|(_, value)| *value))
+        causet_report::statistics::sorted(self.kept.iter().map(|(_, value)| *value))
     }
 }
 

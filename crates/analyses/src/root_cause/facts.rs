@@ -8,7 +8,7 @@
 //! | own time in `GET /cart` on `cart-2` | that time |
 
 use super::calls::request::{Request, Seen};
-use crate::store::StoredSpan;
+use causet_traces::store::StoredSpan;
 use serde::{Deserialize, Serialize};
 use std::ops::Range;
 

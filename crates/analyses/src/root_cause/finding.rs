@@ -9,8 +9,8 @@ use super::measures::timing::Place;
 use super::sentence::{self, sentence};
 use super::share::Share;
 use super::shift::Shift;
-use crate::outcome::{Analysis, Evidence, Finding, Footprint, RootCause, Severity, SpanRef};
-use crate::registry::Entry;
+use causet_report::outcome::{Analysis, Evidence, Finding, Footprint, RootCause, Severity, SpanRef};
+use causet_report::registry::Entry;
 
 /// The rule of these findings.
 pub const FINDING: Entry = Entry::documented(Finding::CAUSE, include_str!("docs/root-cause.md"));

@@ -87,12 +87,12 @@ pub use finding::{FINDING, PASSING, finding_of, take_findings};
 pub use steps::Steps;
 pub use traffic::Traffic;
 
-use crate::calls::Family;
-use crate::causal::span_ref;
-use crate::outcome::{Analysis, RootCause, SpanRef};
-use crate::registry::Entry;
-use crate::store::SpanStore;
 use calls::Calls;
+use causet_report::outcome::{Analysis, RootCause, SpanRef};
+use causet_report::registry::Entry;
+use causet_traces::calls::Family;
+use causet_traces::causal::span_ref;
+use causet_traces::store::SpanStore;
 use census::{Census, Compared};
 use conclusion::Conclusion;
 use contrast::{Baseline, Contrast};

@@ -17,8 +17,8 @@ use super::shift::Shift;
 use super::significance::MIN_REQUESTS;
 use super::traffic::Traffic;
 use crate::change::{CHANCE, MIN_REQUESTS_FOR_TAIL, NOTICEABLE_SLOWDOWN};
-use crate::outcome::Confidence;
-use crate::statistics::chance_of_rise;
+use causet_report::outcome::Confidence;
+use causet_report::statistics::chance_of_rise;
 
 /// Puts the most severe change back among the ranked causes, if less severe ones have displaced it.
 pub(super) fn keep_most_severe<'a>(causes: &mut Vec<Cause<'a>>, mut change: Cause<'a>) {

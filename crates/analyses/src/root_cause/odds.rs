@@ -7,7 +7,7 @@
 use super::add_all;
 use super::draw::{Drawn, lot};
 use super::steps::{Root, Steps};
-use crate::statistics::grouped;
+use causet_report::statistics::grouped;
 use serde::{Deserialize, Serialize};
 use std::collections::BTreeMap;
 

@@ -2,7 +2,7 @@
 
 use super::calls::request::{Request, Seen};
 use super::facts::{Fact, FactTable};
-use crate::statistics::{mixed, quantiles};
+use causet_report::statistics::{mixed, quantiles};
 use serde::{Deserialize, Serialize};
 use std::sync::{Arc, OnceLock};
 
@@ -241,7 +241,7 @@ impl Samples {
     /// A quantile of the durations of calls in nanoseconds; 0 if there are none.
     pub(super) fn quantile(&self, q: f64) -> u64 {
         let mut durations = self.kept.column(|table, calls| draw(table, calls).value, |request| request.drawn_ns);
-        crate::statistics::quantiles(&mut durations, [q])[0]
+        causet_report::statistics::quantiles(&mut durations, [q])[0]
     }
 
     /// The median duration of the whole spans, of which the place may be only a part.

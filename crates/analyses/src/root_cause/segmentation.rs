@@ -7,7 +7,7 @@
 use super::census::Moments;
 use super::significance::MIN_REQUESTS;
 use crate::change::{CRITICAL_SLOWDOWN, severity_of_failures};
-use crate::outcome::Severity;
+use causet_report::outcome::Severity;
 use std::ops::Range;
 
 /// Shorter stretches are bursts, which all traffic has.
@@ -287,7 +287,7 @@ fn share(of: Moments) -> f64 {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::statistics::mixed;
+    use causet_report::statistics::mixed;
 
     fn segmenter(min_length: usize, blocks_per_second: u64) -> Segmenter {
         Segmenter::new((0..=2000).map(|block| block * MIN_INCIDENT_NS / blocks_per_second).collect(), min_length)

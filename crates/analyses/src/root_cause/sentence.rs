@@ -13,8 +13,8 @@ use super::measures::runs::Overlap;
 use super::measures::timing::Place;
 use super::share::Share;
 use super::shift::Shift;
-use crate::calls::Operation;
-use crate::units::{counted, show_duration};
+use causet_report::units::{counted, show_duration};
+use causet_traces::calls::Operation;
 
 /// What has changed, with the suspect as its subject.
 pub(super) fn sentence(cause: &Cause<'_>) -> String {

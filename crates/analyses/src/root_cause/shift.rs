@@ -7,7 +7,7 @@
 use super::samples::{Observation, RequestTimes, Samples, ascending, quantile_ms};
 use super::significance::{MIN_REQUESTS, Test};
 use crate::change::{self, CHANCE, Durations, LatencyChange, RESOLUTION_MS, Slowdown};
-use crate::statistics::{grouped, nearest_rank, sorted};
+use causet_report::statistics::{grouped, nearest_rank, sorted};
 use foldhash::HashMap;
 
 /// Smaller effects are never reported, so that they need no description.

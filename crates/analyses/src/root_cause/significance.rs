@@ -6,7 +6,7 @@
 //! A handful of slow requests is reported as an incident only if the reference has at least 40 requests with the same
 //! call. If the reference often has calls that are as slow, the whole input must have significantly more of them.
 
-use crate::statistics::chance_of_rise;
+use causet_report::statistics::chance_of_rise;
 
 /// Fewer requests say nothing about what is usual.
 pub(super) const MIN_REQUESTS: usize = 5;
@@ -127,7 +127,7 @@ fn step_up(p_values: &[f64], hypotheses: f64, rate: f64) -> Vec<bool> {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::statistics::mixed;
+    use causet_report::statistics::mixed;
 
     fn ascending(seed: u64, count: u64, value: impl Fn(u64, f64) -> f64) -> Vec<f64> {
         let uniform = |at: u64| (mixed(mixed(seed) ^ at) >> 11) as f64 / (1u64 << 53) as f64;

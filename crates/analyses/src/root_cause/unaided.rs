@@ -13,7 +13,7 @@ use super::contrast::{Baseline, Contrast};
 use super::evidence::release;
 use super::suspect::Reach;
 use crate::change::MIN_RISE;
-use crate::outcome::Analysis;
+use causet_report::outcome::Analysis;
 use serde::{Deserialize, Serialize};
 
 /// If a smaller share of the requests fails, or is very slow, it is nothing unusual.

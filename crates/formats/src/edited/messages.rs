@@ -57,7 +57,7 @@ fn reworded(message: &str, at: &str, repeatable: &[&str]) -> String {
     match quoted.split_first() {
         Some((word, known)) if is_unknown => {
             let what = if message.starts_with("unknown field") { "key" } else { "value" };
-            format!("unknown {what} `{word}`{}", causet_report::registry::suggest(word, known.iter().copied()))
+            format!("unknown {what} `{word}`{}", causet_checkers::suggest(word, known.iter().copied()))
         }
         _ => message.trim().replace('\n', "; "),
     }

@@ -5,8 +5,8 @@
 mod messages;
 
 use crate::Source;
-use crate::outcome::InputError;
 use crate::stream::encoding::{WRONG_ENCODING, is_utf_16_without_mark};
+use causet_report::outcome::InputError;
 use serde::de::DeserializeOwned;
 use std::fmt;
 use std::io::{self, Read};

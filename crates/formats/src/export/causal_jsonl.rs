@@ -1,7 +1,7 @@
 //! `causal-jsonl`: the causal order as JSON lines, one event per line. Output only.
 
-use crate::store::{EventName, OrderedEvent};
 use crate::{Format, Writes};
+use causet_traces::store::{EventName, OrderedEvent};
 use serde_json::{Map, Value, json};
 use std::io::{self, Write};
 

@@ -1,7 +1,7 @@
 //! `dot`: the causal graph for Graphviz. Output only.
 
-use crate::store::Drawing;
 use crate::{Format, Writes};
+use causet_traces::store::Drawing;
 use std::io::{self, Write};
 
 pub(crate) const FORMAT: Format = Format::output("dot", include_str!("../docs/dot.md"), Writes::Graph(write_graph));

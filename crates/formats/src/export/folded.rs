@@ -1,7 +1,7 @@
 //! `folded`: critical paths as folded stacks, for flame graphs. Output only.
 
-use crate::store::Flames;
 use crate::{Format, Writes};
+use causet_traces::store::Flames;
 use std::io::{self, Write};
 
 pub(crate) const FORMAT: Format =
@@ -21,7 +21,7 @@ fn write_flames(flames: &Flames, to: &mut (dyn Write + Send)) -> io::Result<()> 
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::store::FlameStacks;
+    use causet_traces::store::FlameStacks;
 
     #[test]
     fn names_can_not_split_a_stack() {

@@ -3,11 +3,11 @@
 //! Slices on one track must nest, but spans of one process can overlap. Each process therefore gets as many tracks as
 //! its spans need, and a span is placed on its parent's track if it fits.
 
-use crate::store::{Any, SpanStore, StatusCode, StoredSpan, Sym};
 use crate::traces::chrome;
 use crate::traces::otlp::json_write::{Plain, span_hex, trace_hex};
 use crate::{Format, Writes};
 use causet_checkers::order::Sort;
+use causet_traces::store::{Any, SpanStore, StatusCode, StoredSpan, Sym};
 use foldhash::{HashMap, HashMapExt};
 use serde::Serialize;
 use serde_json::{Value, json};
@@ -88,7 +88,7 @@ impl Layout {
     fn new(store: &SpanStore) -> Self {
         let mut numbers: HashMap<(Sym, Sym), u32> = HashMap::new();
         let mut names = Vec::new();
-        let mut number = |resource: &crate::store::Resource| {
+        let mut number = |resource: &causet_traces::store::Resource| {
             *numbers.entry((resource.service, resource.instance)).or_insert_with(|| {
                 let (service, instance) = (store.text(resource.service), store.text(resource.instance));
                 names.push(if instance.is_empty() { service.to_owned() } else { format!("{service} {instance}") });

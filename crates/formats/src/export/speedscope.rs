@@ -1,7 +1,7 @@
 //! `speedscope`: critical paths for speedscope.app, one profile for each root operation. Output only.
 
-use crate::store::{FlameStacks, Flames};
 use crate::{Format, Writes};
+use causet_traces::store::{FlameStacks, Flames};
 use serde_json::{Value, json};
 use std::io::{self, Write};
 

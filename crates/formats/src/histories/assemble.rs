@@ -10,12 +10,12 @@ use super::kind::Kind;
 use super::mapper::Mapper;
 use super::omitted::OmittedResults;
 use super::says::Says;
-use crate::store::{PositionUnit, ReadPosition};
 use crate::stream::at::At;
 use crate::syntax::cell::Cell;
 use crate::text::embedded;
 use crate::{KeyMode, Reading, Source};
 use causet_checkers::history::{Complete, Completion, HistoryBuilder, Value};
+use causet_traces::store::{PositionUnit, ReadPosition};
 use std::borrow::Cow;
 use std::sync::Arc;
 

@@ -1,9 +1,9 @@
 //! `cobra`: the logs of Cobra's clients (C. Tan et al., OSDI 2020), a binary file for each session.
 
 use super::events::without_results;
-use crate::store::{PositionUnit, ReadPosition};
 use crate::{Format, Layout, Reading, Source};
 use causet_checkers::history::{Complete, Completion, Value};
+use causet_traces::store::{PositionUnit, ReadPosition};
 use std::collections::{BTreeMap, BTreeSet};
 use std::io::{self, Read};
 use std::path::{Path, PathBuf};

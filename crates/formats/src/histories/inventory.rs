@@ -12,7 +12,6 @@ use super::advice::{self, Guess, Sighting};
 use super::kind::Kind;
 use super::recorders::is_statement;
 use super::suspects::Suspects;
-use crate::outcome::{UnreadField, UnreadKind};
 use crate::stream::at::At;
 use crate::text::names::{covers, field, word};
 use causet_checkers::Promised;
@@ -21,6 +20,7 @@ use causet_checkers::order::Sort;
 use causet_checkers::vocabulary::fields::HARMLESS;
 use causet_checkers::vocabulary::is_among;
 use causet_checkers::vocabulary::ranges::{LISTS, RANGE_DELETES};
+use causet_report::outcome::{UnreadField, UnreadKind};
 use std::collections::BTreeMap;
 
 const MAX_FIELDS: usize = 1000;

@@ -311,8 +311,8 @@ mod tests {
     use super::super::testing::{Case, check, check_skips, read, read_as, shown, survives};
     use super::*;
     use crate::KeyMode;
-    use crate::store::ReadPosition;
     use causet_checkers::history::{Complete, Completion, HistoryBuilder};
+    use causet_traces::store::ReadPosition;
 
     const CALL: &str = r#"{"process":"a","type":"invoke","f":"read"}"#;
     const DONE: &str = r#"{"process":"a","type":"ok","f":"read","value":3}"#;

@@ -17,7 +17,6 @@ use super::selectors::Selectors;
 use super::unused::{Further, Unused};
 use super::values;
 use crate::options::history::{HistoryMapping, Meaning, OneOrMore, OperationMapping, Role};
-use crate::outcome::Skip;
 use crate::stream::at::At;
 use crate::text::names::{covers, field, fields, plain_name, same_name, word};
 use crate::{KeyMode, Reading, Source};
@@ -27,6 +26,7 @@ use causet_checkers::vocabulary::operations::{
     COLLECTIONS, DELETES, SYNONYMS, has_no_result, is_acquire, is_observation, null_is_answer,
 };
 use causet_checkers::vocabulary::outcomes::{FAIL, NOT_OK, is_timeout};
+use causet_report::outcome::Skip;
 use std::collections::BTreeMap;
 
 /// The process of a history without processes that is merged with others, which gives it the name of its file.

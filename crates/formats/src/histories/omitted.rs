@@ -10,10 +10,10 @@ use super::says::Says;
 use crate::ReadOptions;
 use crate::omitted_result::{OmittedResult, is_zero};
 use crate::options::history::OperationMapping;
-use crate::outcome::Skip;
 use crate::stream::at::At;
 use causet_checkers::history::{Complete, Completion};
 use causet_checkers::vocabulary::operations::is_observation;
+use causet_report::outcome::Skip;
 
 struct BlankRead {
     at: At,

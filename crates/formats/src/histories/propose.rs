@@ -8,11 +8,11 @@ use super::infer::{Inferred, Sample, flag, infer};
 use super::mapper::meaning_of_code;
 use super::refusal::Refusal;
 use crate::options::history::{HistoryMapping, Meaning, OneOrMore, OperationMapping};
-use crate::outcome::UnreadField;
 use crate::stream::at::At;
 use crate::text::names::{field, fields, leaves, word};
 use crate::{KeyMode, ReadOptions, Reading, Source};
 use causet_checkers::history::Value;
+use causet_report::outcome::UnreadField;
 use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
 

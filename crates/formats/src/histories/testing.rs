@@ -1,7 +1,8 @@
 //! Helpers for the tests of the history formats.
 
-use crate::{Format, Ignored, KeyMode, Reading, Skipped, Source};
+use crate::{Format, KeyMode, Reading, Source};
 use causet_checkers::history::{History, OPEN};
+use causet_report::outcome::{Ignored, Skipped};
 
 /// An input text, its number of operations, and the expected skips: position and part of the reason.
 pub(crate) type Case<'a> = (String, usize, &'a [(&'a str, &'a str)]);

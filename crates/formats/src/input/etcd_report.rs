@@ -3,11 +3,11 @@
 use super::jepsen_run::plain_name;
 use super::{HIDDEN, InputPlace, Loaded, recorded, shown};
 use crate::histories::etcd;
-use crate::outcome::{InputAccount, InputError};
-use crate::store::ReadPosition;
 use crate::stream::source::Watch;
 use crate::{HEAD, ReadOptions, Reading, Source};
 use causet_checkers::history::HistoryBuilder;
+use causet_report::outcome::{InputAccount, InputError};
+use causet_traces::store::ReadPosition;
 use std::collections::BTreeMap;
 use std::path::{Path, PathBuf};
 use std::sync::Arc;

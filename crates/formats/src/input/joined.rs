@@ -3,9 +3,9 @@
 //! A stale read and the write that it missed may be in different files, so the files are read as one history. Positions
 //! reported by the reader are translated back to the original files.
 
-use crate::store::{PositionUnit, ReadPosition};
 use crate::stream::at::At;
 use crate::{Reading, Source};
+use causet_traces::store::{PositionUnit, ReadPosition};
 use std::io::{self, Read};
 use std::path::PathBuf;
 use std::sync::{Arc, Mutex, PoisonError};

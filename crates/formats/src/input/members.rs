@@ -7,10 +7,10 @@ use super::etcd_report::{self, Clients};
 use super::jepsen_run::{self, JepsenRun, RunFiles};
 use super::{HIDDEN, InputPlace, Loaded, Loading, Naming, ignore, load_source, rotation};
 use crate::histories::etcd;
-use crate::outcome::{EMPTY_FOLDER, InputAccount, InputError, InputState};
 use crate::stream::archive::Members;
 use crate::{Reading, Source};
 use causet_checkers::order::Sort;
+use causet_report::outcome::{EMPTY_FOLDER, InputAccount, InputError, InputState};
 use std::collections::{BTreeMap, BTreeSet};
 use std::path::{Path, PathBuf};
 use std::sync::{Arc, Mutex, PoisonError};
@@ -217,7 +217,7 @@ impl Unpacking<'_> {
             if run.history() == Some(path) {
                 loaded.run = Some(JepsenRun::new(folder, *run, |path| self.settings.get(path).cloned()));
             } else if !run.is_input(entry) && loaded.account.spans == 0 {
-                let rule = if run.history().is_some() { jepsen_run::RULE } else { crate::outcome::EMPTY_RUN };
+                let rule = if run.history().is_some() { jepsen_run::RULE } else { causet_report::outcome::EMPTY_RUN };
                 *loaded = InputAccount::ignored(loaded.account.path.clone(), rule).into();
             }
         }

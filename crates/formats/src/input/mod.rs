@@ -14,8 +14,6 @@ mod spool;
 pub(super) mod unknown;
 
 use crate::histories::etcd;
-use crate::outcome::{InputAccount, InputError, InputState, RemarkKind};
-use crate::store::ReadPosition;
 use crate::stream::archive::escaped;
 use crate::stream::encoding::is_utf_16_without_mark;
 use crate::stream::filter::LineFilter;
@@ -31,6 +29,8 @@ use crate::traces::parquet;
 use crate::traces::records;
 use crate::{Format, HEAD, Layout, ReadOptions, Reading, Source};
 use causet_checkers::history::History;
+use causet_report::outcome::{InputAccount, InputError, InputState, RemarkKind};
+use causet_traces::store::ReadPosition;
 pub use ignore::{HIDDEN, IgnoreRules};
 use jepsen_run::JepsenRun;
 use layout::Detected;
@@ -153,9 +153,9 @@ pub struct Loaded {
     /// See `Source::omitted_result`.
     pub omitted_result: Option<crate::OmittedResult>,
     /// See `Source::unread`.
-    pub unread: Option<crate::outcome::Skip>,
+    pub unread: Option<causet_report::outcome::Skip>,
     /// See `Source::unread_fields`.
-    pub unread_fields: Vec<crate::outcome::UnreadField>,
+    pub unread_fields: Vec<causet_report::outcome::UnreadField>,
 }
 
 impl From<InputAccount> for Loaded {
@@ -390,7 +390,7 @@ fn read_filtered(format: &Format, filter: LineFilter, source: &mut Source, readi
     if let (count, Some((line, text))) = source.dropped_lines() {
         reading.ignored.logs += count;
         if format.has_histories {
-            let lines = crate::units::counted(count, "line");
+            let lines = causet_report::units::counted(count, "line");
             source.assume(format!("{lines} without an operation passed over, first line {line}: {text}"));
         } else if format.entry.id == "jaeger-json" && text.starts_with(['{', '<']) {
             reading.skipped.push(format!("line {line}"), format!("expected a response with traces, found {text}"));

@@ -3,10 +3,10 @@
 use super::ignore::{HIDDEN, IgnoreRules, RECORDED_RUN, is_of_recorded_run, matcher};
 use super::jepsen_run::{self, RunFiles};
 use super::{InputPlace, etcd_report, rotation, sessions};
-use crate::outcome::{EMPTY_FOLDER, EMPTY_RUN, InputError};
 use crate::traces::otlp::segment::{FileKind, Stamp, StoreName, stamp};
 use crate::traces::parquet;
 use causet_checkers::order::Sort;
+use causet_report::outcome::{EMPTY_FOLDER, EMPTY_RUN, InputError};
 use std::collections::{BTreeSet, VecDeque};
 use std::fs::File;
 use std::path::{Component, Path, PathBuf};

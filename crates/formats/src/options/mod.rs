@@ -3,9 +3,9 @@
 pub(super) mod history;
 pub(super) mod spans;
 
-use crate::registry::suggest;
-use crate::units::size;
 use crate::{HistoryMapping, SpanMapping};
+use causet_checkers::suggest;
+use causet_report::units::size;
 use serde::{Deserialize, Serialize};
 
 /// Maximum nesting depth of lists and maps, unless the user raises it.
@@ -112,7 +112,7 @@ impl InputLimits {
 
     /// Says that something is larger than the limit for one value.
     pub(crate) fn too_large(&self, what: &str) -> String {
-        let most = crate::units::show_size(self.value_bytes as u64);
+        let most = causet_report::units::show_size(self.value_bytes as u64);
         format!("{what} of more than {most}; --input-limit value=SIZE raises the limit")
     }
 }

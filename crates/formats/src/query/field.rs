@@ -1,9 +1,9 @@
 //! What spans are grouped by, and the values that it has in them.
 
-use crate::conditions::syntax::{self, Node, NodeKind};
-use crate::conditions::{Attribute, AttributeValue, ExceptionField};
-use crate::store::{Any, SpanStore, StoredSpan, Sym};
 use crate::traces::otlp::json_write::Plain;
+use causet_traces::conditions::syntax::{self, Node, NodeKind};
+use causet_traces::conditions::{Attribute, AttributeValue, ExceptionField};
+use causet_traces::store::{Any, SpanStore, StoredSpan, Sym};
 use foldhash::{HashMap, HashMapExt};
 use serde_json::Value;
 use std::borrow::Cow;

@@ -1,9 +1,9 @@
 //! Spans as a `DataFrame` of polars.
 
 use super::field::{FieldValues, SpanField};
-use crate::calls::Failures;
-use crate::store::{SpanStore, StoredSpan};
+use causet_traces::calls::Failures;
 use causet_traces::semconv::EXACT;
+use causet_traces::store::{SpanStore, StoredSpan};
 use polars::prelude::{Column, DataFrame, PolarsResult};
 use serde_json::Value;
 use std::borrow::Cow;

@@ -1,12 +1,12 @@
 //! Counts, errors and percentiles of groups of spans, and sums and percentiles of their attributes.
 
 use super::field::{FieldValues, SpanField, compare};
-use crate::calls::{Family, SpanWeights};
-use crate::conditions::{Attribute, AttributeNumbers, is_usage, sum_of_numbers};
-use crate::outcome::QueryRow;
-use crate::statistics::{Histogram, quantiles, weighted_quantile};
-use crate::store::{Lists, SpanStore};
 use causet_checkers::order::Sort;
+use causet_report::outcome::QueryRow;
+use causet_report::statistics::{Histogram, quantiles, weighted_quantile};
+use causet_traces::calls::{Family, SpanWeights};
+use causet_traces::conditions::{Attribute, AttributeNumbers, is_usage, sum_of_numbers};
+use causet_traces::store::{Lists, SpanStore};
 use foldhash::HashMap;
 use rayon::prelude::*;
 use serde_json::{Number, Value};

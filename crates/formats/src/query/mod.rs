@@ -8,7 +8,6 @@ mod frame;
 mod group;
 mod order;
 
-pub use crate::conditions::attribute_keys;
 pub use field::{SpanField, split_fields, text_of};
 pub use frame::{polars, span_frame};
 pub use group::{AttributeMeasure, Groups};

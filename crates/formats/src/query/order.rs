@@ -2,8 +2,8 @@
 
 use super::field::{SpanField, compare};
 use super::group::{AttributeMeasure, Groups};
-use crate::outcome::QueryRow;
 use causet_checkers::order::Sort;
+use causet_report::outcome::QueryRow;
 
 /// A column to sort by, and the direction. Rows without a value come last in both directions.
 pub struct GroupOrder {

@@ -1,6 +1,6 @@
 //! A position in an input.
 
-use crate::store::{PositionUnit, ReadPosition};
+use causet_traces::store::{PositionUnit, ReadPosition};
 use std::fmt;
 
 pub(crate) const BOM: &[u8] = "\u{feff}".as_bytes();

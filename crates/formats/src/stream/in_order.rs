@@ -139,7 +139,7 @@ fn overlap<T: Send, D: Default + Send>(
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::store::NewSpan;
+    use causet_traces::store::NewSpan;
 
     #[test]
     fn all_parts_before_an_error_are_stored_in_order() {

@@ -11,7 +11,7 @@ use super::encoding::{Decoded, decoded};
 use super::filter::LineFilter;
 use super::guard::{Meter, Metered, Runs};
 use crate::ReadOptions;
-use crate::outcome::{RemarkKind, Skip};
+use causet_report::outcome::{RemarkKind, Skip};
 use std::collections::BTreeSet;
 use std::fs::File;
 use std::io::{self, BufRead, BufReader, Cursor, Read};
@@ -56,7 +56,7 @@ pub struct Source {
     /// A result that was not recorded, and would be taken for null.
     pub(crate) unread: Option<Skip>,
     /// The fields of a history that the reader did not understand.
-    pub(crate) unread_fields: Vec<crate::outcome::UnreadField>,
+    pub(crate) unread_fields: Vec<causet_report::outcome::UnreadField>,
     /// For the pages of an export: their shape, and whether the last one has a token for a further page.
     pub(crate) pages: Option<(PageShape, bool)>,
     /// The responses to a search among its documents.

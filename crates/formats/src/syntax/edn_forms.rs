@@ -354,7 +354,7 @@ mod tests {
             "7",
         ];
         for seed in 0..6_u64 {
-            let piece = |at: u64| match crate::statistics::mixed(seed << 32 | at) as usize {
+            let piece = |at: u64| match causet_report::statistics::mixed(seed << 32 | at) as usize {
                 dice if dice.is_multiple_of(100 << seed) => rare[(dice >> 32) % rare.len()],
                 dice => usual[(dice >> 32) % usual.len()],
             };

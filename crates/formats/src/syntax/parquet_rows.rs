@@ -3,8 +3,8 @@
 //! A data frame would need a feature of polars for each nested or temporal type, and each lengthens the build. Its decoder has
 //! them all.
 
-use crate::store::frames::{decode_column, guarded};
 use causet_checkers::history::Value;
+use causet_traces::store::frames::{decode_column, guarded};
 use polars_arrow::array::{
     Array, BinaryArray, BinaryViewArray, BooleanArray, FixedSizeBinaryArray, ListArray, MapArray, PrimitiveArray,
     StructArray, Utf8Array, Utf8ViewArray,

@@ -147,7 +147,7 @@ pub(crate) fn in_parts(value: &Value) -> Option<i64> {
 pub(crate) fn duration(text: &str) -> Option<i64> {
     let text = text.trim().replace(" days ", ".");
     let [hours, minutes, seconds] = text.split(':').collect::<Vec<_>>()[..] else {
-        return crate::units::nanoseconds(&text.replace(' ', ""))
+        return causet_report::units::nanoseconds(&text.replace(' ', ""))
             .filter(|_| text.ends_with(char::is_alphabetic))
             .map(|nanos| nanos as i64);
     };

@@ -3,8 +3,8 @@
 //! A damaged id must not pass for a name, because its span would silently leave its trace.
 
 use super::scalars::is_short_word;
-use crate::statistics::fnv1a;
 use crate::{HEAD, Source};
+use causet_report::statistics::fnv1a;
 use std::io;
 
 const SPAN_DIGITS: usize = 16;

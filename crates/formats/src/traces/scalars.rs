@@ -59,7 +59,7 @@ pub(crate) fn padded<'de>(id: &Text<'de>, digits: usize) -> Text<'de> {
         return text("0".repeat(digits));
     }
     if is_short_word(&id.0) {
-        return text(format!("{:0digits$x}", crate::statistics::fnv1a(id.0.iter().copied())));
+        return text(format!("{:0digits$x}", causet_report::statistics::fnv1a(id.0.iter().copied())));
     }
     if id.0.len() >= digits || id.is_empty() || !id.0.iter().all(u8::is_ascii_hexdigit) {
         return id.clone();
@@ -99,7 +99,7 @@ pub(super) fn any_id(value: &Value, digits: usize) -> Value {
     let id = id(value, digits);
     match id.0.len() <= digits && id.0.iter().all(u8::is_ascii_hexdigit) {
         true => Value::str(&id.as_str()),
-        false => Value::str(&format!("{:0digits$x}", crate::statistics::fnv1a(id.0.iter().copied()))),
+        false => Value::str(&format!("{:0digits$x}", causet_report::statistics::fnv1a(id.0.iter().copied()))),
     }
 }
 

@@ -1,7 +1,7 @@
 //! Spans whose client and server have one id, as in Zipkin.
 
 use crate::Reading;
-use crate::store::repair::shared_ids;
+use causet_traces::store::repair::shared_ids;
 
 /// Gives new ids to the server spans of shared ids.
 pub(super) fn part_shared(into: &mut Reading, first: usize) {

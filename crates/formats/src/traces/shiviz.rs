@@ -4,12 +4,12 @@
 //! clocks: the predecessors of an event are the previous event of its host and, if its clock has new entries for other
 //! hosts, the events that explain these entries. Each host becomes a span that contains its events.
 
-use crate::store::{Any, Attribute, NewEvent, NewSpan, OrderedEvent, PositionUnit, ReadPosition, StoreBuilder};
 use crate::stream::at;
 use crate::stream::encoding::WRONG_ENCODING;
 use crate::{Format, Layout, Reading, Source, Writes};
 use causet_checkers::order::Sort;
 use causet_traces::causal::VectorClock;
+use causet_traces::store::{Any, Attribute, NewEvent, NewSpan, OrderedEvent, PositionUnit, ReadPosition, StoreBuilder};
 use foldhash::HashMap;
 use regex::Regex;
 use serde_json::{Map, json};

@@ -1,9 +1,9 @@
 //! Finds and reads causet.toml, and gives the position of each error.
 
 use super::{Check, Config, words};
-use crate::formats::ReadOptions;
-use crate::formats::edited::{self, TomlDialect, TomlError};
-use crate::outcome::InputError;
+use causet_formats::ReadOptions;
+use causet_formats::edited::{self, TomlDialect, TomlError};
+use causet_report::outcome::InputError;
 use std::ops::Range;
 use std::path::{Path, PathBuf};
 use toml::Spanned;
@@ -69,7 +69,7 @@ impl Loaded {
             || !expectations.is_empty()
             || analyze.is_some()
             || self.config.races.is_some()
-            || self.folder().join(crate::outcome::Expectation::STRUCTURE).exists()
+            || self.folder().join(causet_report::outcome::Expectation::STRUCTURE).exists()
     }
 
     /// Makes inputs be read with `[history]`, `[spans]` and `unknown-fields`.

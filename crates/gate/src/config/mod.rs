@@ -13,13 +13,12 @@ mod run;
 mod words;
 
 #[doc(hidden)]
-pub use causet_report::units;
 pub use load::{FILE_NAME, Loaded, find, load, parse};
 
-use crate::outcome::Severity;
-use crate::units::{ClockDifference, Duration, Size};
 use causet_formats::{AttributeRoles, FirstVersion, HistoryMapping, SpanMapping, StatusWords, UnknownFields};
 use causet_platform::external::ModelProgram;
+use causet_report::outcome::Severity;
+use causet_report::units::{ClockDifference, Duration, Size};
 use serde::{Deserialize, Serialize};
 use std::collections::BTreeMap;
 use std::path::Path;

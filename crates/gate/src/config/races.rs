@@ -1,6 +1,6 @@
 //! `[races]`: the gate also searches its traces for races between requests.
 
-use crate::units::Duration;
+use causet_report::units::Duration;
 use causet_traces::statements::SqlIsolation;
 use serde::{Deserialize, Serialize};
 

@@ -5,10 +5,10 @@
 
 use super::packed::{Sighting, SpanKey};
 use super::rule::Demand;
-use crate::causal::before::{ClockOrder, Elapsed, Finished, Moment};
-use crate::causal::lags::ClockLags;
 use crate::precedence::FirstToFinish;
 use causet_checkers::order::Sort;
+use causet_traces::causal::before::{ClockOrder, Elapsed, Finished, Moment};
+use causet_traces::causal::lags::ClockLags;
 use std::collections::{BTreeMap, BTreeSet};
 
 /// Why a key does not hold; the mildest first.

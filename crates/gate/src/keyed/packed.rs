@@ -3,8 +3,8 @@
 //! Each is one record in a sorted set: its key, a serial number, and then its fields. So the records of a key are neighbors,
 //! and a key costs nothing beside them. Only the spans of one key are unpacked at a time.
 
-use crate::causal::before::{Moment, SpanMoments};
 use causet_checkers::history::Value;
+use causet_traces::causal::before::{Moment, SpanMoments};
 use causet_traces::store::ClockId;
 use foldhash::HashMap;
 use std::collections::BTreeSet;

@@ -1,8 +1,8 @@
 //! The arguments of a rule by key.
 
-use crate::conditions::duration;
-use crate::conditions::syntax::{Node, NodeKind, SyntaxError};
 use crate::subject::{arguments, name_of};
+use causet_traces::conditions::duration;
+use causet_traces::conditions::syntax::{Node, NodeKind, SyntaxError};
 use std::collections::BTreeMap;
 use std::time::Duration;
 

@@ -2,20 +2,20 @@
 
 use super::packed::{KeySightings, PackedSightings, Sighting, SpanKey};
 use super::rule::{Demand, KeyedRule};
-use crate::calls::Family;
-use crate::causal::before::{ClockEvidence, Moment, SpanTimes};
-use crate::causal::lags::LagEvidence;
-use crate::conditions::syntax::{Node, NodeKind, SyntaxError};
-use crate::conditions::{Attribute, Condition, Names, condition};
-use crate::formats::json_value;
 use crate::matches::Matches;
 use crate::replaced::answer_of_all;
-use crate::store::{SpanKind, SpanStore, StoredSpan, Sym};
 use crate::subject::Observed;
 use crate::tally::Count;
 use causet_checkers::history::Value;
+use causet_formats::json_value;
+use causet_traces::calls::Family;
 use causet_traces::calls::{RequestForest, TreeOrigin};
+use causet_traces::causal::before::{ClockEvidence, Moment, SpanTimes};
+use causet_traces::causal::lags::LagEvidence;
+use causet_traces::conditions::syntax::{Node, NodeKind, SyntaxError};
+use causet_traces::conditions::{Attribute, Condition, Names, condition};
 use causet_traces::statements::Statements;
+use causet_traces::store::{SpanKind, SpanStore, StoredSpan, Sym};
 use causet_traces::transactions::StatementSpans;
 use foldhash::HashMap;
 use std::sync::Arc;
@@ -369,7 +369,7 @@ impl<'a> Reader<'a> {
             let attribute = self.attributes.entry(name).or_insert_with(|| Attribute::new(store, name));
             let value = attribute.as_ref().and_then(|attribute| attribute.value(span));
             match value.and_then(|value| value.text(store)) {
-                Some(text) if crate::store::before_cut(&text).is_some() => None,
+                Some(text) if causet_traces::store::before_cut(&text).is_some() => None,
                 Some(text) if !text.is_empty() => Some(text.into_owned()),
                 _ => self.statements.column_value(span, name).inspect(|_| self.has_columns = true),
             }

@@ -7,9 +7,9 @@
 
 use super::decide::{Breach, KeySpans, chronological};
 use super::packed::Sighting;
-use crate::outcome::SpanRef;
-use crate::units::{counted, show_duration};
 use causet_checkers::order::Sort;
+use causet_report::outcome::SpanRef;
+use causet_report::units::{counted, show_duration};
 
 const MAX_ROWS: usize = 8;
 const COLUMNS: usize = 40;

@@ -5,10 +5,10 @@ use super::packed::{KeySightings, Sighting};
 use super::rule::{Demand, KeyedRule};
 use super::sightings::{Side, Sightings};
 use super::timeline::KeyTimeline;
-use crate::conditions::syntax::SyntaxError;
-use crate::outcome::Answer;
 use crate::subject::Evaluation;
-use crate::units::{counted, show_duration, show_limit};
+use causet_report::outcome::Answer;
+use causet_report::units::{counted, show_duration, show_limit};
+use causet_traces::conditions::syntax::SyntaxError;
 use std::collections::BTreeMap;
 
 /// What is known about the traces as a whole.

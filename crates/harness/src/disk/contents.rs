@@ -1,7 +1,7 @@
 //! The bytes of a file, in sparse pages, with an undo log that leads back to its last sync, and the changes since then.
 
 use super::survival::{Change, PAGE_BYTES, survivors};
-use crate::node::Random;
+use causet_systems::node::Random;
 use std::collections::BTreeMap;
 use std::ops::Range;
 

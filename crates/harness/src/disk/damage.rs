@@ -5,7 +5,7 @@
 
 use super::tree::Tree;
 use super::{DamageKind, FileChange};
-use crate::node::Random;
+use causet_systems::node::Random;
 use std::path::Path;
 use std::time::SystemTime;
 

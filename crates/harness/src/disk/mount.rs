@@ -11,7 +11,7 @@ use super::fuse::{Device, Mount};
 use super::tree::{Owner, ROOT, Tree};
 use super::{DamageKind, FileChange};
 use crate::lock;
-use crate::node::Random;
+use causet_systems::node::Random;
 use nix::fcntl::{OFlag, open};
 use nix::libc;
 use nix::mount::{MsFlags, mount};

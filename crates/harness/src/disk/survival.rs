@@ -11,7 +11,7 @@
 //!
 //! If a program appends a record and then overwrites a header with its position, the header may survive without the record.
 
-use crate::node::Random;
+use causet_systems::node::Random;
 use std::collections::BTreeMap;
 use std::ops::Range;
 

@@ -5,7 +5,7 @@ use super::contents::Contents;
 use super::damage::Damage;
 use super::survival::{PAGE_BYTES, SECTOR_BYTES};
 use super::tree::{CAPACITY_PAGES, Name, ROOT, Tree};
-use crate::node::Random;
+use causet_systems::node::Random;
 use nix::libc::{S_IFDIR, S_IFMT, S_IFREG};
 use std::collections::{BTreeMap, BTreeSet};
 use std::ffi::OsStr;

@@ -11,7 +11,7 @@
 use super::FileChange;
 use super::contents::Contents;
 use super::survival::{PAGE_BYTES, prefix_length};
-use crate::node::Random;
+use causet_systems::node::Random;
 use nix::errno::Errno;
 use nix::libc::{S_IFDIR, S_IFMT, S_IFREG};
 use std::collections::{BTreeMap, BTreeSet};

@@ -10,12 +10,13 @@ use super::program::NodeProgram;
 use super::requests::{self, RawResponse};
 use super::tracing::Sent;
 use crate::disk::Disk;
-use crate::node::Random;
 use crate::runner::{
-    CallError, ChildProcess, ClientConnection, ClusterFailure, ClusterUnderTest, Disruption, OperationCall,
-    Surroundings, links_across, lock,
+    CallError, ClientConnection, ClusterFailure, ClusterUnderTest, Disruption, OperationCall, Surroundings,
+    links_across, lock,
 };
 use causet_checkers::history::Value;
+use causet_platform::child::ChildProcess;
+use causet_systems::node::Random;
 use serde_json::json;
 use std::collections::BTreeMap;
 use std::fs::{self, File};

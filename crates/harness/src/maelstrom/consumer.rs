@@ -1,9 +1,9 @@
 //! The client of the workload `kafka`: it keeps its position in each assigned log, and commits what it has polled.
 
 use super::requests::{RawResponse, to_json};
-use crate::node::ClientOperation;
 use crate::runner::CallError;
 use causet_checkers::history::Value;
+use causet_systems::node::ClientOperation;
 use serde_json::{Value as Json, json};
 use std::collections::BTreeMap;
 

@@ -1,7 +1,7 @@
 //! How long messages take between nodes, and between a node and a service.
 
-use crate::node::Random;
-use crate::registry::no_such;
+use causet_checkers::no_such;
+use causet_systems::node::Random;
 use std::str::FromStr;
 use std::time::Duration;
 

@@ -1,10 +1,10 @@
 //! Operations as requests, and responses as outcomes.
 
 use super::message::{Message, excerpt};
-use crate::formats::{json_text, json_value};
-use crate::node::ClientOperation;
 use crate::runner::CallError;
 use causet_checkers::history::Value;
+use causet_formats::{json_text, json_value};
+use causet_systems::node::ClientOperation;
 use serde_json::{Value as Json, json};
 
 const NOT_SUPPORTED: u64 = 10;

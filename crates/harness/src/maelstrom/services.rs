@@ -1,7 +1,7 @@
 //! The services that nodes may build on. Each is as weak as in Maelstrom's source, so that the same assumptions fail.
 
 use super::message::{Message, error_body};
-use crate::node::Random;
+use causet_systems::node::Random;
 use serde_json::{Value, json};
 use std::collections::{BTreeMap, VecDeque};
 

@@ -1,6 +1,6 @@
 //! The neighbors that the workload `broadcast` suggests to its nodes.
 
-use crate::registry::no_such;
+use causet_checkers::no_such;
 use serde_json::Value;
 use std::str::FromStr;
 

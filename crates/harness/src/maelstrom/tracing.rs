@@ -7,12 +7,12 @@
 //! that is linked to the sender. Why a node sends any other message is unknown, so each has a span of its own.
 
 use super::message::{Message, excerpt};
-use crate::formats::bodies;
-use crate::node::record::SpanRole;
-use crate::node::record::attributes::ExactPlace;
 use crate::runner::{LiveEvent, LiveSpan, RunClock, SpanValue, TraceFile};
-use crate::trace_context::TraceParent;
+use causet_formats::bodies;
+use causet_systems::node::record::SpanRole;
+use causet_systems::node::record::attributes::ExactPlace;
 use causet_traces::carried;
+use causet_traces::trace_context::TraceParent;
 use std::collections::BTreeMap;
 use std::sync::Arc;
 

@@ -1,6 +1,6 @@
 //! The commands of a cluster file that run beside the nodes (`init`, `ready` and `leader`), and what all commands share.
 
-use crate::runner::ChildProcess;
+use causet_platform::child::ChildProcess;
 use std::fs::File;
 use std::io;
 use std::path::Path;

@@ -3,10 +3,10 @@
 use super::network::node_name;
 use super::roles::{Commands, DeclaredRole, RoleTable, assign_nodes};
 use crate::addresses;
-use crate::formats::edited::{TextFileError, parse_toml, read_text};
-use crate::registry::no_such;
 use crate::runner::FailoverPlan;
-use crate::units::duration;
+use causet_checkers::no_such;
+use causet_formats::edited::{TextFileError, parse_toml, read_text};
+use causet_report::units::duration;
 use globset::{Glob, GlobMatcher};
 use serde::Deserialize;
 use std::collections::BTreeMap;

@@ -1,11 +1,11 @@
 //! The operations that a client program generates itself. One process of it does only that, for all clients.
 
 use super::program::{ClientProcess, message};
-use crate::formats::json_value;
-use crate::node::{ClientOperation, Random};
 use crate::runner::OperationSource;
 use crate::runner::workloads::only_reads;
 use causet_checkers::history::Value;
+use causet_formats::json_value;
+use causet_systems::node::{ClientOperation, Random};
 use serde::Deserialize;
 use serde_json::{Value as Json, json};
 use std::cell::{OnceCell, RefCell};

@@ -1,6 +1,7 @@
 //! The command `leader` of a cluster file: its answers, and how it has failed.
 
-use crate::runner::{ChildProcess, LeaderTrouble};
+use crate::runner::LeaderTrouble;
+use causet_platform::child::ChildProcess;
 use std::time::{Duration, Instant};
 
 const POLL: Duration = Duration::from_millis(5);

@@ -5,8 +5,8 @@
 
 use super::network::node_name;
 use crate::addresses::address;
-use crate::node::Random;
 use crate::runner::lock;
+use causet_systems::node::Random;
 use nix::sys::socket::{self, AddressFamily, MsgFlags, SockFlag, SockProtocol, SockType, sockopt};
 use nix::sys::time::TimeVal;
 use nix::{getsockopt_impl, libc, setsockopt_impl, sockopt_impl};

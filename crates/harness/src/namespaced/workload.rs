@@ -2,11 +2,11 @@
 
 use super::generated::{GeneratedWorkload, GeneratorSettings};
 use super::program::{ClientProgram, Declaration, PartialWorkload};
-use crate::node::Random;
-use crate::registry::no_such;
 use crate::runner::OperationSource;
 use crate::runner::client_workloads::{self, ClientWorkload};
 use crate::runner::workloads::{self, StandardWorkload};
+use causet_checkers::no_such;
+use causet_systems::node::Random;
 use std::collections::BTreeSet;
 use std::sync::atomic::Ordering;
 

@@ -2,12 +2,14 @@
 
 use super::address::Product;
 use super::identity::ServerIdentity;
-use super::session::{Deadline, READ_ONLY, Referral, Request, Session, SessionSettings, message, scrubbed_error};
-use super::{DatabaseUrl, IsolationSetting, etcd, mysql, postgres, promises, redis, transport};
-use crate::registry::no_such;
+use super::session::{READ_ONLY, Referral, Request, Session, SessionSettings, message, scrubbed_error};
+use super::{IsolationSetting, etcd, mysql, postgres, promises, redis, transport};
 use crate::runner::workloads::{self, StandardWorkload};
 use crate::runner::{CallError, ClientConnection, ClusterUnderTest, OperationCall, Surroundings, lock};
 use causet_checkers::history::Value;
+use causet_checkers::no_such;
+use causet_platform::database::DatabaseUrl;
+use causet_platform::database::deadline::Deadline;
 use std::collections::{BTreeMap, BTreeSet};
 use std::hash::{BuildHasher, RandomState};
 use std::path::PathBuf;

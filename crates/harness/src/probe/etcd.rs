@@ -5,14 +5,13 @@
 
 use super::IsolationSetting;
 use super::address::DatabaseUrl;
-use super::session::{
-    COUNTER_KEY, Deadline, ListStep, Request, Session, SessionSettings, elements, message, number, timed_out,
-};
+use super::session::{COUNTER_KEY, ListStep, Request, Session, SessionSettings, elements, message, number, timed_out};
 use super::transport::{self, Driver};
 use crate::runner::CallError;
 use base64::Engine;
 use base64::prelude::BASE64_STANDARD;
 use causet_checkers::history::Value;
+use causet_platform::database::deadline::Deadline;
 use causet_platform::net::http::{HttpConnection, HttpError};
 use serde_json::{Value as Json, json};
 use std::collections::{BTreeMap, BTreeSet};

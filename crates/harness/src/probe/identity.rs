@@ -1,6 +1,6 @@
 //! Whether two URLs lead to the same server.
 
-use super::DatabaseUrl;
+use causet_platform::database::DatabaseUrl;
 use std::net::{SocketAddr, ToSocketAddrs};
 
 /// What tells a server from others.

@@ -18,8 +18,6 @@ mod redis_link;
 mod session;
 mod sql;
 
-pub use causet_platform::database::DatabaseUrl;
-pub use causet_platform::database::connection;
 use causet_platform::database::{address, transport};
 pub use database::ProbedDatabase;
 pub use promises::IsolationSetting;

@@ -2,9 +2,10 @@
 
 use super::IsolationSetting;
 use super::address::DatabaseUrl;
-use super::session::{Deadline, SessionSettings};
+use super::session::SessionSettings;
 use super::sql::{SqlError, SqlLink, SqlReply, SqlSession};
 use super::transport::Driver;
+use causet_platform::database::deadline::Deadline;
 use causet_platform::database::mysql::{describe, log_in};
 use mysql_async::prelude::Queryable;
 use mysql_async::{Conn, Error, Row};

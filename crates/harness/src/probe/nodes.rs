@@ -5,11 +5,13 @@
 
 use super::address::Product;
 use super::database::{follow, is_of_standby, session, workload};
-use super::session::{Deadline, Request, Session, SessionSettings, message, scrubbed_error};
-use super::{DatabaseUrl, IsolationSetting, promises};
+use super::session::{Request, Session, SessionSettings, message, scrubbed_error};
+use super::{IsolationSetting, promises};
 use crate::runner::workloads::StandardWorkload;
 use crate::runner::{CallError, ClientConnection, OperationCall};
 use causet_checkers::history::Value;
+use causet_platform::database::DatabaseUrl;
+use causet_platform::database::deadline::Deadline;
 use std::time::Duration;
 
 pub(crate) struct NodeDatabase {

@@ -2,9 +2,10 @@
 
 use super::IsolationSetting;
 use super::address::{DatabaseUrl, SessionTarget};
-use super::session::{Deadline, READ_ONLY, SessionSettings};
+use super::session::{READ_ONLY, SessionSettings};
 use super::sql::{SqlError, SqlLink, SqlReply, SqlSession};
 use super::transport::Driver;
+use causet_platform::database::deadline::Deadline;
 use causet_platform::database::postgres::{describe, negotiate};
 use tokio_postgres::{Client, SimpleQueryMessage};
 

@@ -1,7 +1,7 @@
 //! Isolation levels, and what each server's documentation promises at them.
 
 use super::address::Product;
-use crate::registry::no_such;
+use causet_checkers::no_such;
 use std::str::FromStr;
 
 /// The level that clients ask for.

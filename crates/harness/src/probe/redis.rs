@@ -7,9 +7,10 @@
 
 use super::address::DatabaseUrl;
 use super::redis_link::{RedisLink, UNKNOWN_COMMAND, classify};
-use super::session::{COUNTER_KEY, Deadline, ListStep, Referral, Request, Session, SessionSettings, message, number};
+use super::session::{COUNTER_KEY, ListStep, Referral, Request, Session, SessionSettings, message, number};
 use crate::runner::CallError;
 use causet_checkers::history::Value;
+use causet_platform::database::deadline::Deadline;
 use redis::{Cmd, Value as Reply, cmd};
 use std::collections::{BTreeMap, BTreeSet};
 

@@ -1,9 +1,10 @@
 //! A connection to one server of Redis. It is not the library's, which can't trust a self-signed certificate.
 
 use super::address::DatabaseUrl;
-use super::session::{Deadline, message, timed_out};
+use super::session::{message, timed_out};
 use super::transport;
 use crate::runner::CallError;
+use causet_platform::database::deadline::Deadline;
 use redis::{Cmd, Parser, RedisError, Value as Reply, cmd};
 use std::io::{self, Read, Write};
 use std::net::{TcpStream, ToSocketAddrs};

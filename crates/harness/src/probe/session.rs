@@ -1,10 +1,11 @@
 //! What all kinds of servers are asked to do.
 
-use super::{DatabaseUrl, IsolationSetting};
-use crate::node::ClientOperation;
+use super::IsolationSetting;
 use crate::runner::CallError;
 use causet_checkers::history::Value;
-pub(super) use causet_platform::database::deadline::Deadline;
+use causet_platform::database::DatabaseUrl;
+use causet_platform::database::deadline::Deadline;
+use causet_systems::node::ClientOperation;
 use std::collections::BTreeSet;
 
 /// The key of the counter.

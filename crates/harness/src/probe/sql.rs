@@ -1,9 +1,10 @@
 //! The workloads in SQL. Each operation is an explicit transaction, so it can only take effect by its `COMMIT`.
 
 use super::IsolationSetting;
-use super::session::{COUNTER_KEY, Deadline, Request, Session, SessionSettings, elements, number, timed_out};
+use super::session::{COUNTER_KEY, Request, Session, SessionSettings, elements, number, timed_out};
 use crate::runner::CallError;
 use causet_checkers::history::Value;
+use causet_platform::database::deadline::Deadline;
 use std::collections::BTreeSet;
 
 /// The result of a statement.

@@ -9,7 +9,7 @@
 //!
 //! Small amounts are 1 to 5, and marks end when their sum reaches 2³⁰.
 
-use crate::node::Random;
+use causet_systems::node::Random;
 use std::collections::BTreeSet;
 
 const MAX_SMALL_AMOUNT: u64 = 5;

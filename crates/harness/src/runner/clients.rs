@@ -12,12 +12,12 @@ use super::replay::Caller;
 use super::stage::{Overtime, Stage};
 use super::workloads::FollowUp;
 use super::{CallError, ClientConnection, LiveSpan, OperationCall, SpanValue, lock};
-use crate::formats::json_text;
-use crate::node::record::SpanRole;
-use crate::node::{ClientOperation, NodeId, Performed, Random, Response};
-use crate::trace_context::TraceParent;
 use causet_checkers::beginning;
 use causet_checkers::history::Value;
+use causet_formats::json_text;
+use causet_systems::node::record::SpanRole;
+use causet_systems::node::{ClientOperation, NodeId, Performed, Random, Response};
+use causet_traces::trace_context::TraceParent;
 use std::collections::BTreeSet;
 use std::sync::Arc;
 use std::time::Duration;
@@ -314,7 +314,8 @@ impl<'a> Client<'a> {
 
     fn operation_span(&self, recorded: &Recorded, context: TraceParent, end_ns: u64) -> LiveSpan {
         let Performed { operation, outcome, process, call_ns, .. } = &recorded.performed;
-        let attributes = crate::node::record::attributes::of_operation((operation, process, outcome), &json_text);
+        let attributes =
+            causet_systems::node::record::attributes::of_operation((operation, process, outcome), &json_text);
         let attributes = attributes.chain(recorded.declared.attributes());
         let resource = (self.stage.client_service.clone(), self.name.clone(), 0);
         LiveSpan {

@@ -2,10 +2,10 @@
 
 use super::{Disruption, LiveEvent, RunClock, TraceFile};
 use crate::disk::{DamageKind, Disk};
-use crate::node::{Attempt, ClientOperation, Declared, NodeId};
-use crate::trace_context::{Flags, TraceParent};
 use causet_checkers::budget::Stop;
 use causet_checkers::history::Value;
+use causet_systems::node::{Attempt, ClientOperation, Declared, NodeId};
+use causet_traces::trace_context::{Flags, TraceParent};
 use std::ops::Range;
 use std::path::PathBuf;
 use std::sync::Arc;
@@ -350,6 +350,6 @@ impl OperationCall<'_> {
     }
 
     pub(super) fn attempt_span(&self, attempt: usize) -> u64 {
-        crate::statistics::mixed(self.span.parent_id.wrapping_add(attempt as u64 + 1)) | 1
+        causet_report::statistics::mixed(self.span.parent_id.wrapping_add(attempt as u64 + 1)) | 1
     }
 }

@@ -14,11 +14,11 @@ use super::recorded::{Recorded, futile};
 use super::restarts::silent_since_restart;
 use super::stage::Stage;
 use super::{Disruption, Role, TrialPlan, lock};
-use crate::node::{Performed, Response};
-use crate::outcome::{FaultCoverage, FaultWindow, RunCoverage, ServerCoverage};
-use crate::units::show_duration;
 use causet_checkers::history::{FaultTally, OPEN, Success, Successes, Value};
 use causet_checkers::order::Sort;
+use causet_report::outcome::{FaultCoverage, FaultWindow, RunCoverage, ServerCoverage};
+use causet_report::units::show_duration;
+use causet_systems::node::{Performed, Response};
 use std::collections::BTreeMap;
 use std::time::Duration;
 
@@ -456,7 +456,7 @@ impl<'a> Evidence<'a> {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::node::{Attempt, ClientOperation, NodeId, Random};
+    use causet_systems::node::{Attempt, ClientOperation, NodeId, Random};
 
     const MS: u64 = 1_000_000;
 

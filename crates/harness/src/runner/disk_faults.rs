@@ -17,8 +17,8 @@
 use super::stage::Stage;
 use super::{Disruption, lock};
 use crate::disk::Disk;
-use crate::node::Performed;
-use crate::outcome::DiskChange;
+use causet_report::outcome::DiskChange;
+use causet_systems::node::Performed;
 use std::collections::BTreeMap;
 use std::ops::Range;
 use std::time::Instant;

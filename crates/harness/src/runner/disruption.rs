@@ -1,7 +1,7 @@
 //! The kinds of faults of real processes.
 
 use crate::disk::DamageKind;
-use crate::registry::no_such;
+use causet_checkers::no_such;
 use std::time::Duration;
 
 pub(super) const COMMAND: &str = "command";
@@ -88,7 +88,7 @@ impl Disruption {
 
     /// The fault of the simulator that a system must tolerate to tolerate this one.
     pub fn simulated_id(self) -> &'static str {
-        crate::outcome::FaultWindow::simulated_kind(self.id())
+        causet_report::outcome::FaultWindow::simulated_kind(self.id())
     }
 
     /// Parses ids with commas between them, `all` or `none`.

@@ -13,7 +13,7 @@ use super::nemesis::{Injection, inject, patience, wait};
 use super::plan::FailoverPlan;
 use super::stage::Stage;
 use super::{Disruption, lock};
-use crate::node::Random;
+use causet_systems::node::Random;
 use std::cell::Cell;
 use std::time::Duration;
 

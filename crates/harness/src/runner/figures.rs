@@ -1,11 +1,11 @@
 //! The figures of a run: its rate and latency over time, and how long elements take to reach all replicas.
 
 use super::recorded::Recorded;
-use crate::node::{Performed, Response};
-use crate::outcome::{RunInterval, StableLatencies};
-use crate::statistics::{quantile, sorted};
 use causet_checkers::history::Value;
 use causet_checkers::order::Sort;
+use causet_report::outcome::{RunInterval, StableLatencies};
+use causet_report::statistics::{quantile, sorted};
+use causet_systems::node::{Performed, Response};
 use std::collections::BTreeMap;
 
 const INTERVALS: u64 = 60;
@@ -71,7 +71,7 @@ pub(super) fn stable_latencies<'a>(history: impl Iterator<Item = &'a Performed>)
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::node::{ClientOperation, NodeId};
+    use causet_systems::node::{ClientOperation, NodeId};
 
     #[test]
     fn an_element_is_stable_after_the_last_read_that_lacks_it() {

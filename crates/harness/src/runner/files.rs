@@ -2,10 +2,10 @@
 
 use super::cluster::ViolatedInvariant;
 use super::recorded::Recorded;
-use crate::formats::input::again;
-use crate::formats::json_text;
-use crate::node::Response;
-use crate::outcome::{FaultWindow, Unknown};
+use causet_formats::input::again;
+use causet_formats::json_text;
+use causet_report::outcome::{FaultWindow, Unknown};
+use causet_systems::node::Response;
 use serde::{Deserialize, Serialize};
 use serde_json::json;
 use std::fs::{self, File};

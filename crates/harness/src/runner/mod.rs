@@ -46,7 +46,6 @@ mod stage;
 mod trial;
 pub mod workloads;
 
-pub use causet_platform::child::{ChildProcess, ProcessPipes};
 pub use clock::RunClock;
 pub use cluster::LeaderTrouble;
 pub use cluster::{CallError, ClientConnection, ClusterUnderTest, OperationCall, Surroundings, ViolatedInvariant};

@@ -1,7 +1,7 @@
 //! Whether a final read misses an acknowledged write. Where reads may lag, the checked properties allow that for ever.
 
-use crate::node::{Performed, Response};
 use causet_checkers::history::Value;
+use causet_systems::node::{Performed, Response};
 use std::collections::BTreeMap;
 
 /// Whether a read of a register, of lists or of logs, made after all writes, misses one that was acknowledged.

@@ -2,7 +2,7 @@
 //!
 //! A shape lists, for each node, the nodes whose messages it does not get.
 
-use crate::node::Random;
+use causet_systems::node::Random;
 
 /// A partition.
 pub(super) struct Grudge {

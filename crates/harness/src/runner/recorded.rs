@@ -2,8 +2,8 @@
 
 use super::cluster::ServedBy;
 use super::workloads::only_reads;
-use crate::node::{ClientOperation, Declared, Performed, Response};
 use causet_checkers::history::Value;
+use causet_systems::node::{ClientOperation, Declared, Performed, Response};
 use std::collections::BTreeMap;
 
 /// An operation, and why it has no output.

@@ -10,7 +10,7 @@ use super::nemesis::{self, Injection};
 use super::schedule::ScheduledFault;
 use super::stage::{Replay, Stage, Step};
 use super::{ClusterUnderTest, Disruption, Surroundings, TrialPlan, disruption, lock};
-use crate::node::ClientOperation;
+use causet_systems::node::ClientOperation;
 use std::sync::atomic::{AtomicU64, Ordering};
 use std::sync::{Condvar, Mutex};
 use std::time::Duration;

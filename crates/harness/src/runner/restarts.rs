@@ -5,9 +5,9 @@ use super::recorded::Recorded;
 use super::stage::{RereadKeys, Stage};
 use super::workloads::{keys_of, only_reads};
 use super::{Disruption, lock};
-use crate::node::{ClientOperation, Performed, Response};
-use crate::outcome::FaultWindow;
-use crate::units::show_duration;
+use causet_report::outcome::FaultWindow;
+use causet_report::units::show_duration;
+use causet_systems::node::{ClientOperation, Performed, Response};
 use std::collections::BTreeSet;
 
 impl Stage<'_> {
@@ -94,8 +94,8 @@ pub(super) fn silent_since_restart(
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::node::{Attempt, NodeId};
     use causet_checkers::history::Value;
+    use causet_systems::node::{Attempt, NodeId};
 
     #[test]
     fn a_restarted_node_must_serve_again_unless_it_may_be_a_follower() {

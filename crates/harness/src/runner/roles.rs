@@ -2,7 +2,7 @@
 
 use super::stage::Stage;
 use super::{ClusterUnderTest, Disruption, TrialPlan, lock};
-use crate::node::Random;
+use causet_systems::node::Random;
 use std::ops::Range;
 
 /// The nodes of each role that a fault may hit. Without roles, all nodes form one group.

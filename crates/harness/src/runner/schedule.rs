@@ -2,9 +2,9 @@
 
 use super::Disruption;
 use super::disruption::{COMMAND, WindowDetails};
-use crate::formats::{json_text, json_value};
-use crate::node::ClientOperation;
 use causet_checkers::history::Value;
+use causet_formats::{json_text, json_value};
+use causet_systems::node::ClientOperation;
 use serde::{Deserialize, Serialize};
 use std::collections::{BTreeMap, BTreeSet};
 use std::time::Duration;

@@ -2,8 +2,8 @@
 //!
 //! Each server has its own format of times, or none. So the length of each log is noted while it grows, and that dates its lines.
 
-use crate::outcome::LogLine;
 use causet_checkers::beginning;
+use causet_report::outcome::LogLine;
 use std::fs::{self, File};
 use std::io::{self, Read, Seek, SeekFrom};
 use std::ops::RangeInclusive;

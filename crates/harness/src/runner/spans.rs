@@ -1,11 +1,11 @@
 //! Writes the spans of a run as OTLP JSON lines while it goes on.
 
 use super::{RunClock, lock};
-use crate::formats;
-use crate::node::Random;
-use crate::node::record::{SpanRole, attributes};
-use crate::store::{Any, Attribute, NewEvent, NewLink, NewScope, NewSpan, ResourceId, Rows, StoreBuilder};
-use crate::trace_context::{Flags, TraceParent};
+use causet_formats as formats;
+use causet_systems::node::Random;
+use causet_systems::node::record::{SpanRole, attributes};
+use causet_traces::store::{Any, Attribute, NewEvent, NewLink, NewScope, NewSpan, ResourceId, Rows, StoreBuilder};
+use causet_traces::trace_context::{Flags, TraceParent};
 use std::collections::BTreeMap;
 use std::fs::File;
 use std::io::{self, BufRead, BufReader, BufWriter, Write};

@@ -12,15 +12,16 @@ use super::schedule::{Course, RunSchedule, ScheduledFault, ScheduledOperation};
 use super::server_logs::ServerLogs;
 use super::stage::{Overtime, Replay, Stage};
 use super::{
-    ChildProcess, ClusterUnderTest, LeaderTrouble, OperationSource, RunClock, RunManifest, Surroundings, TraceFile,
-    failover, figures, lock, nemesis,
+    ClusterUnderTest, LeaderTrouble, OperationSource, RunClock, RunManifest, Surroundings, TraceFile, failover,
+    figures, lock, nemesis,
 };
-use crate::node::{ClientOperation, Performed, Response};
-use crate::outcome::{ErrorCount, LiveRun, MessageCounts, Unknown};
-use crate::statistics::{quantile, sorted};
 use causet_checkers::budget::Stop;
 use causet_checkers::order::Sort;
 use causet_checkers::verdict::CauseKind;
+use causet_platform::child::ChildProcess;
+use causet_report::outcome::{ErrorCount, LiveRun, MessageCounts, Unknown};
+use causet_report::statistics::{quantile, sorted};
+use causet_systems::node::{ClientOperation, Performed, Response};
 use std::collections::BTreeMap;
 use std::sync::{Arc, Mutex, OnceLock, RwLock};
 use std::thread::ScopedJoinHandle;
@@ -476,8 +477,8 @@ impl Conducted {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::node::NodeId;
     use causet_checkers::history::Value;
+    use causet_systems::node::NodeId;
 
     #[test]
     fn a_compare_and_set_that_returned_false_wrote_nothing() {

@@ -6,10 +6,10 @@
 
 use super::CallError;
 use super::amounts::Amounts;
-use crate::node::{self, ClientOperation, Draw, Random, SystemInfo};
-use crate::registry::no_such;
 use causet_checkers::history::Value;
+use causet_checkers::no_such;
 use causet_checkers::order::Sort;
+use causet_systems::node::{self, ClientOperation, Draw, Random, SystemInfo};
 use std::collections::BTreeMap;
 use std::time::Duration;
 

@@ -1,9 +1,9 @@
 //! A client of a run: it calls operations at one server, in RESP.
 
-use crate::formats::{json_text, json_value};
 use crate::runner::{CallError, ClientConnection, OperationCall};
-use crate::runtime::resp::Frame;
 use causet_checkers::history::Value;
+use causet_formats::{json_text, json_value};
+use causet_systems::runtime::resp::Frame;
 use redis::{Parser, RedisResult, Value as Reply};
 use std::io::{self, Write};
 use std::net::{SocketAddr, TcpStream};

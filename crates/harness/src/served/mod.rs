@@ -9,12 +9,12 @@ mod connection;
 mod proxy;
 
 use crate::disk::Disk;
-use crate::node::{ClientOperation, Declared, Mutant, SystemInfo};
 use crate::runner::{
-    ChildProcess, ClientConnection, ClusterFailure, ClusterUnderTest, Disruption, Surroundings, last_words,
-    links_across, lock,
+    ClientConnection, ClusterFailure, ClusterUnderTest, Disruption, Surroundings, last_words, links_across, lock,
 };
 use causet_checkers::budget::Stop;
+use causet_platform::child::ChildProcess;
+use causet_systems::node::{ClientOperation, Declared, Mutant, SystemInfo};
 use causet_systems::runtime::Storage;
 use connection::Connection;
 use proxy::{Conditions, Network};

@@ -1,6 +1,6 @@
 //! The network between the servers of a run: a TCP proxy for each ordered pair of them, which can cut, break or delay it.
 
-use crate::node::Random;
+use causet_systems::node::Random;
 use std::io;
 use std::net::{Ipv4Addr, SocketAddr};
 use std::sync::Arc;

@@ -1,4 +1,4 @@
-//! Measures how often [`why`](crate::why) names the right mechanism, node and fault of a known bug.
+//! Measures how often [`why`](causet_why) names the right mechanism, node and fault of a known bug.
 //!
 //! `truth` finds them by replaying a violated run with changes. `sealed` exports the run without anything that gives them
 //! away, and `score` compares what `why` makes of that, and what trivial guesses do.

@@ -1,7 +1,7 @@
 //! Compares an explanation, and trivial guesses, with the truth.
 
 use super::truth::{TrueAnswers, TrueWindow};
-use crate::outcome::{FaultWindow, Mechanism, Why};
+use causet_report::outcome::{FaultWindow, Mechanism, Why};
 
 /// How far aligned clocks may be off.
 const TOLERANCE: i64 = 3_000_000;

@@ -3,8 +3,8 @@
 //! Left out are: the seed in `tracestate`; the global order in the ids of events; logical clocks; what a restart
 //! recovered; the notes of nodes; the end of an incarnation; and all spans that a crash cut off or that ended with it.
 
-use crate::node::Random;
-use crate::store::{Any, NewEvent, NewLink, NewResource, NewSpan, Rows, SpanStore, StoreBuilder, StoredSpan};
+use causet_systems::node::Random;
+use causet_traces::store::{Any, NewEvent, NewLink, NewResource, NewSpan, Rows, SpanStore, StoreBuilder, StoredSpan};
 use std::collections::BTreeMap;
 
 /// The attributes of events that are kept, beside their ids.
@@ -72,7 +72,7 @@ fn copied(
     rows: Rows,
     is_kept: &dyn Fn(&str) -> bool,
     into: &mut StoreBuilder,
-) -> Vec<crate::store::Attribute> {
+) -> Vec<causet_traces::store::Attribute> {
     let kept = spans.attributes().pairs(rows).filter(|(name, _)| is_kept(spans.text(*name)));
     let copy = |(name, value)| match value {
         Any::Str(text) => (into.string(spans.text(name)), Any::Str(into.string(spans.text(text)))),

@@ -9,17 +9,17 @@
 //! timing can remove a violation, so a step or a fault may be needed for its timing alone.
 
 use crate::causes::answering_servers;
-use crate::node::record::{FaultEffect, Harm, Recorder};
-use crate::node::{NodeId, Performed};
-use crate::outcome::{CheckResult, FaultWindow, Violation};
 use crate::shrink::reduce;
-use crate::sim::{MILLISECOND, Recording, Run, Schedule, Variation, When, Window, vary};
 use crate::storms::called_operations;
-use crate::why::{CheckedAs, onset};
 use crate::{Experiment, JudgedBy, attempt, judge, judged_history};
 use causet_checkers::Shrink;
 use causet_checkers::budget::Stop;
 use causet_checkers::history::History;
+use causet_report::outcome::{CheckResult, FaultWindow, Violation};
+use causet_systems::node::record::{FaultEffect, Harm, Recorder};
+use causet_systems::node::{NodeId, Performed};
+use causet_systems::sim::{MILLISECOND, Recording, Run, Schedule, Variation, When, Window, vary};
+use causet_why::{CheckedAs, onset};
 use serde::{Deserialize, Serialize};
 use std::collections::BTreeSet;
 use std::ops::Range;
@@ -99,7 +99,7 @@ fn first_violation(
 
 /// The same experiment with the times that its calls and faults had in a run, up to a time.
 fn pinned(experiment: &Experiment, run: &Run, until_ns: u64) -> Experiment {
-    let pin = |(window, record): (Window, &crate::sim::FaultRecord)| {
+    let pin = |(window, record): (Window, &causet_systems::sim::FaultRecord)| {
         let start = record.start_ns.filter(|start| *start <= until_ns)?;
         // A window that a note opens at once comes after the step that made the note.
         let lag = u64::from(matches!(&window.when, When::On(cue) if cue.lag_ns == 0));

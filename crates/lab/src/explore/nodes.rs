@@ -4,10 +4,10 @@
 //! new node repeats the inputs that led to the state.
 
 use super::Exploration;
-use crate::node::host::{ClockReading, Environment, Host, HostInput, NewWrite, Parcel, Stepped};
-use crate::node::record::{Incarnation, Recording};
-use crate::node::{AnyNode, Bytes, ClientOperation, NodeId, Note, Response, Role, Setup, Timer};
-use crate::sim::Disk;
+use causet_systems::node::host::{ClockReading, Environment, Host, HostInput, NewWrite, Parcel, Stepped};
+use causet_systems::node::record::{Incarnation, Recording};
+use causet_systems::node::{AnyNode, Bytes, ClientOperation, NodeId, Note, Response, Role, Setup, Timer};
+use causet_systems::sim::Disk;
 use foldhash::fast::FixedState;
 use foldhash::{HashMap, HashMapExt};
 use std::collections::VecDeque;

@@ -1,10 +1,10 @@
 //! Compares the search with one that continues every run, and with the script player.
 
 use super::*;
-use crate::algorithms;
-use crate::node::host::HostInput;
-use crate::node::{Effect, Hand, SystemInfo};
 use crate::{Script, play};
+use causet_systems::algorithms;
+use causet_systems::node::host::HostInput;
+use causet_systems::node::{Effect, Hand, SystemInfo};
 use std::any::Any;
 use std::collections::BTreeSet;
 use std::fmt;
@@ -37,7 +37,7 @@ impl AnyNode for SilentNode {
         &mut self,
         input: &HostInput,
         hand: Hand<'_>,
-        out: &mut Vec<Effect<crate::node::Bytes, crate::node::Bytes>>,
+        out: &mut Vec<Effect<causet_systems::node::Bytes, causet_systems::node::Bytes>>,
     ) -> bool {
         self.0.step(input, hand, out)
     }

@@ -31,12 +31,12 @@ mod play;
 
 pub use play::{Played, play};
 
-use crate::node::{Cluster, Mutant, NodeId, Role, System};
-use crate::outcome::Answer;
-use crate::registry::no_such;
-use crate::sim::{LONGEST, faults};
-use crate::units::duration;
 use causet_checkers::models;
+use causet_checkers::no_such;
+use causet_report::outcome::Answer;
+use causet_report::units::duration;
+use causet_systems::node::{Cluster, Mutant, NodeId, Role, System};
+use causet_systems::sim::{LONGEST, faults};
 
 /// The operations of an administrator, which are not part of the history.
 const ADMINISTRATION: [&str; 2] = ["members", "transfer"];

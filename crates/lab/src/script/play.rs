@@ -2,15 +2,15 @@
 
 use super::{Line, Script, ScriptCommand};
 use crate::judge::{Judgement, judge};
-use crate::node::host::{ClockReading, Environment, HALT, Host, HostInput, NewWrite, Parcel, Stepped};
-use crate::node::record::{Incarnation, Recording, note_text};
-use crate::node::{
-    ClientOperation, Cluster, Field, NodeId, Note, Response, Role, Setup, System, Timer, never_successful,
-};
-use crate::outcome::{Answer, ScriptStep};
-use crate::sim::Disk;
 use causet_checkers::Shrink;
 use causet_checkers::history::Value;
+use causet_report::outcome::{Answer, ScriptStep};
+use causet_systems::node::host::{ClockReading, Environment, HALT, Host, HostInput, NewWrite, Parcel, Stepped};
+use causet_systems::node::record::{Incarnation, Recording, note_text};
+use causet_systems::node::{
+    ClientOperation, Cluster, Field, NodeId, Note, Response, Role, Setup, System, Timer, never_successful,
+};
+use causet_systems::sim::Disk;
 
 /// The result of a script.
 #[derive(Debug)]

@@ -6,8 +6,8 @@
 use crate::Filter;
 use base64::Engine;
 use causet_checkers::order::Sort;
+use causet_checkers::suggest;
 use causet_formats::edited::read_text;
-use causet_report::registry::suggest;
 use hyper::header::{AUTHORIZATION, HeaderMap, HeaderName, HeaderValue};
 use regex::Regex;
 use std::time::Duration;

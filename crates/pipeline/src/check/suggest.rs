@@ -2,7 +2,6 @@
 
 use causet_checkers::history::History;
 use causet_checkers::models::{self, ModelEntry};
-pub(crate) use causet_checkers::names::renamed;
 use causet_checkers::names::{best_model, has, meant, spelled};
 use causet_formats::HistoryMapping;
 

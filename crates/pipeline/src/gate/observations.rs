@@ -4,10 +4,11 @@ use super::earlier_names::InnerNames;
 use crate::plan::Plan;
 use causet_gate::complete::{self, IncompleteTraces};
 use causet_gate::config::Incomplete;
-use causet_gate::judge::{Observed, SyntaxError};
+use causet_gate::judge::Observed;
 use causet_gate::{Evidence, RecordedTimes};
 use causet_traces::calls::Family;
 use causet_traces::causal::CausalGraph;
+use causet_traces::conditions::syntax::SyntaxError;
 use causet_traces::store::SpanStore;
 
 pub(super) struct Observations<'a> {

@@ -5,6 +5,7 @@ use crate::check::request::absolute;
 use crate::{CheckOptions, Context, Filter, OperationOrder, clocks_within};
 use causet_analyses::detect::{self, Settings};
 use causet_checkers::history::Value;
+use causet_checkers::no_such;
 use causet_checkers::{Clocks, Shrink, models, properties};
 use causet_formats::edited::read_text;
 use causet_formats::input::{self, IgnoreRules};
@@ -17,7 +18,6 @@ use causet_gate::{self as gate, Expression};
 use causet_report::outcome::{
     Answer, Gate, InputError, Issue, PairOutcome, RaceKind, Report, Severity, Weight, path_from,
 };
-use causet_report::registry::no_such;
 use causet_traces::extract::Rule;
 use std::path::{Path, PathBuf};
 use std::sync::Arc;

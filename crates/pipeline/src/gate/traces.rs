@@ -17,7 +17,7 @@ use crate::{CheckOptions, Data, Filter, kept};
 use causet_analyses::compare::structure::TestRuns;
 use causet_formats::json_value;
 use causet_gate::config::Incomplete;
-use causet_gate::judge::{Evaluation, SyntaxError};
+use causet_gate::judge::Evaluation;
 use causet_gate::{self as gate, RecordedTimes, Results, TimeEvidence, baseline};
 use causet_races::RecordedRequests;
 use causet_report::outcome::detail_with_timeline;
@@ -27,6 +27,7 @@ use causet_report::outcome::{
 use causet_traces::calls::Family;
 use causet_traces::calls::undecided::is_outcome_key;
 use causet_traces::causal::CausalOutline;
+use causet_traces::conditions::syntax::SyntaxError;
 use causet_traces::extract;
 use causet_traces::store::SpanStore;
 use std::borrow::Cow;

@@ -2,9 +2,9 @@
 
 use crate::Filter;
 use causet_checkers::order::Sort;
+use causet_checkers::suggest;
 use causet_formats::query::SpanField;
 use causet_report::outcome::{FilterFlag, Filtered, RemarkKind, Report};
-use causet_report::registry::suggest;
 use causet_report::units::counted;
 use causet_traces::store::{SpanStore, StoredSpan};
 use serde::{Deserialize, Serialize};

@@ -4,10 +4,10 @@ use super::listing::{TraceList, TraceOrder, TraceSort};
 use crate::context::search::predicate;
 use crate::context::trace_conditions::{located, missing_namespace};
 use crate::{Context, Data, Error, Filter};
+use causet_checkers::suggest;
 use causet_formats::query::{AttributeMeasure, GroupOrder, Groups, SpanField};
 use causet_formats::traces::parquet::OutlineNeeds;
 use causet_report::outcome::{Extent, Filtered, MatchingTrace, QueryRow, RemarkKind, Repair, Report, Unknown};
-use causet_report::registry::suggest;
 use causet_traces::calls::{Sampling, SpanWeights, Summaries};
 use causet_traces::conditions::syntax::Node;
 use causet_traces::conditions::{

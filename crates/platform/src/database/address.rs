@@ -2,7 +2,7 @@
 
 use super::conninfo::{ENCODE_PASSWORD, decoded};
 pub use crate::net::tls::Trust;
-use causet_report::registry::no_such;
+use causet_checkers::no_such;
 use std::fmt;
 use std::net::IpAddr;
 use std::time::Duration;

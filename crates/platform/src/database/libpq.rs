@@ -6,7 +6,7 @@ use super::address::{
 };
 use super::conninfo::{self, ENCODE_PASSWORD, Keywords};
 use Support::{Full, Only};
-use causet_report::registry::suggest;
+use causet_checkers::suggest;
 use std::collections::BTreeMap;
 use std::net::IpAddr;
 use std::path::Path;

@@ -1,12 +1,13 @@
 //! The attributes that races depend on, by their names in OpenTelemetry's conventions, their older names, and ours.
 
 use crate::request::{Http, Message, Refusal, ReturnedIds};
-use crate::value::{Scalar, digest};
+use crate::value::Scalar;
 use causet_traces::calls::{Databases, Failures};
 use causet_traces::ids::without_numeric_ids;
 use causet_traces::semconv;
 use causet_traces::statements::TableUse;
 use causet_traces::store::{Any, SpanKind, SpanStore, StoredSpan};
+use causet_traces::transactions::digest;
 use causet_traces::transactions::{AttributeNames, CodePlaces, Layers, as_text};
 use std::borrow::Cow;
 

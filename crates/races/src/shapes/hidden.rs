@@ -13,9 +13,10 @@ use crate::findings::Findings;
 use crate::harm::is_claim_against;
 use crate::request::{Request, Step};
 use crate::rows::Overlap;
-use crate::value::{Value, digest};
+use crate::value::Value;
 use causet_report::outcome::{MissingFact, RaceKind};
 use causet_traces::statements::SqlVerb;
+use causet_traces::transactions::digest;
 use foldhash::{HashMap, HashSet};
 
 #[derive(Clone, Copy)]

@@ -7,9 +7,9 @@ use crate::cycle::{Cycle, Doubts, Edge, Event, Relation};
 use crate::findings::Findings;
 use crate::request::Step;
 use crate::rows::Overlap;
-use crate::value::digest;
 use causet_report::outcome::{MissingFact, RaceKind};
 use causet_traces::statements::{IfPresent, KEY_COLUMN, SqlVerb};
+use causet_traces::transactions::digest;
 use std::collections::BTreeMap;
 
 struct Hold<'a> {

@@ -5,9 +5,9 @@ use crate::cycle::{Cycle, Doubts, Edge, Relation};
 use crate::findings::Findings;
 use crate::request::{MAX_DISTANCE, Request, Step};
 use crate::rows::Overlap;
-use crate::value::digest;
 use causet_report::outcome::{MissingFact, RaceKind};
 use causet_traces::statements::{SqlOperand, SqlVerb};
+use causet_traces::transactions::digest;
 use foldhash::HashMap;
 
 pub(super) fn find<'a>(conflicts: &Conflicts<'a>, findings: &mut Findings<'a>) {

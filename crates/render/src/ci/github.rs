@@ -3,9 +3,9 @@
 use crate::cases::{Case, Level, by_severity, cases};
 use crate::headline::{coverage, warnings};
 use crate::markdown::summary;
-use crate::outcome::{Expectation, Gate, Report};
 use crate::printable::is_wild;
 use crate::{Look, Renderer, Syntax};
+use causet_report::outcome::{Expectation, Gate, Report};
 
 pub(crate) const RENDERER: Renderer = Renderer {
     summary: Some(summary),
@@ -59,7 +59,7 @@ fn data(text: &str) -> String {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::outcome::{InputError, Report};
+    use causet_report::outcome::{InputError, Report};
 
     #[test]
     fn annotations_are_escaped_and_limited() {

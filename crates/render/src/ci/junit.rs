@@ -3,10 +3,11 @@
 use super::identity::lasting_cases;
 use crate::cases::{Case, story_length};
 use crate::headline::{coverage, headline, ignored_files, warnings};
-use crate::markup::{escape, shorten};
-use crate::outcome::{Answer, Report, Weight};
+use crate::markup::escape;
 use crate::{Look, Renderer, Syntax};
 use causet_checkers::order::Sort;
+use causet_checkers::shorten;
+use causet_report::outcome::{Answer, Report, Weight};
 use std::cmp::Reverse;
 use std::collections::BTreeMap;
 use std::fmt::Write;

@@ -3,12 +3,12 @@
 use super::identity::{AlertHashes, is_transient, lasting_cases};
 use crate::cases::{Case, OWN_RULES, story_length};
 use crate::headline::{coverage, headline, ignored_files, warnings};
-use crate::numbers::count;
-use crate::outcome::{Answer, ExcuseKind, Report, SpanRef, Weight};
 use crate::printable::printable;
-use crate::registry::Entry;
 use crate::{Look, Renderer, Syntax};
 use causet_checkers::order::Sort;
+use causet_report::outcome::{Answer, ExcuseKind, Report, SpanRef, Weight};
+use causet_report::registry::Entry;
+use causet_report::units::show_count as count;
 use percent_encoding::{AsciiSet, NON_ALPHANUMERIC, utf8_percent_encode};
 use serde_json::{Value, json};
 
@@ -155,7 +155,7 @@ fn uri(path: &str) -> String {
 mod tests {
     use super::*;
     use crate::by_id;
-    use crate::outcome::{Analysis, Finding, Severity};
+    use causet_report::outcome::{Analysis, Finding, Severity};
 
     #[test]
     fn paths_become_references() {

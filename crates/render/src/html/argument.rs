@@ -4,7 +4,7 @@
 
 use super::parts::{omitted, prose};
 use crate::markup::escape;
-use crate::outcome::Reason;
+use causet_report::outcome::Reason;
 
 /// The kinds of steps that are edges between transactions.
 const EDGES: [&str; 6] = ["ww", "wr", "rw", "seen", "session", "realtime"];

@@ -3,7 +3,7 @@
 use super::parts::name;
 use super::ticks::{self, Tick};
 use crate::numbers::moment;
-use crate::outcome::{Breakdown, BreakdownLine, QueryRow};
+use causet_report::outcome::{Breakdown, BreakdownLine, QueryRow};
 use serde_json::Value;
 use std::fmt::Write;
 

@@ -5,15 +5,16 @@ use super::{Most, argument, svg};
 use crate::cases::{Case, meanwhile, measured, title_of};
 use crate::grouping::groups;
 use crate::lattice;
-use crate::markup::{escape, shorten};
-use crate::numbers::counted;
+use crate::markup::escape;
 use crate::opening;
-use crate::outcome::{
-    CheckResult, Confidence, Evidence, Report, RootCause, ServerFault, ViolatingOperation, Violation, Why,
-};
 use crate::text::root_causes;
 use crate::timeline::{MAX_OPERATIONS, SourceLine, limited};
 use causet_checkers::order::Sort;
+use causet_checkers::shorten;
+use causet_report::outcome::{
+    CheckResult, Confidence, Evidence, Report, RootCause, ServerFault, ViolatingOperation, Violation, Why,
+};
+use causet_report::units::counted;
 use std::collections::{BTreeMap, BTreeSet};
 
 /// Maximum number of root causes.

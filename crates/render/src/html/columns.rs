@@ -1,8 +1,8 @@
 //! A history as the script gets it: one list for each field of its operations, which compresses best.
 
 use super::cards::Card;
-use crate::markup::shorten;
 use causet_checkers::order::Sort;
+use causet_checkers::shorten;
 use causet_report::outcome::{
     OperationStatus, ShownHistory, ShownMoment, ShownOperation, ShownStep, ViolatingOperation, nearest_to_marks,
 };

@@ -10,8 +10,8 @@
 
 use super::parts::{Fold, Page, name, table};
 use crate::markup::escape;
-use crate::numbers::{count, duration};
-use crate::outcome::{ShownSpan, ShownTrace};
+use causet_report::outcome::{ShownSpan, ShownTrace};
+use causet_report::units::{show_count as count, show_duration as duration};
 use std::collections::{BTreeMap, BTreeSet};
 
 const MAX_ROWS: usize = 1000;

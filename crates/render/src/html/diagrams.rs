@@ -1,6 +1,6 @@
 //! The data of the space-time diagrams, which `assets/spacetime.js` draws.
 
-use crate::markup::shorten;
+use causet_checkers::shorten;
 use causet_report::outcome::{Causality, Diagrams, FaultWindow, Report, RunExcerpt, ShownTrace, Why};
 use serde_json::{Map, Value, json};
 

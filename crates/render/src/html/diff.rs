@@ -1,8 +1,8 @@
 //! The changes between two groups of traces, on the page.
 
 use crate::changes::{COLUMNS, UNCHANGED, UNPROVEN, differences, numbers, what};
-use crate::numbers::duration;
-use crate::outcome::{CallChange, CallStats, Changes};
+use causet_report::outcome::{CallChange, CallStats, Changes};
+use causet_report::units::show_duration as duration;
 
 /// As a section of a page, with the latency of each call before and after on one logarithmic scale.
 pub(super) fn page(out: &mut String, changes: &Changes, most: usize) {

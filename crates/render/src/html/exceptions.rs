@@ -2,9 +2,9 @@
 
 use super::parts::{Links, name, omitted, term};
 use crate::markup::escape;
-use crate::numbers::counted;
-use crate::outcome::ExceptionGroup;
-use crate::stacks::stack_parts;
+use causet_report::outcome::ExceptionGroup;
+use causet_report::stacks::stack_parts;
+use causet_report::units::counted;
 
 const MAX_GROUPS: usize = 30;
 

@@ -5,9 +5,10 @@ use super::form::SearchForm;
 use super::incidents::lane;
 use super::parts::{name, omitted, prose};
 use crate::markup::escape;
-use crate::numbers::{duration, moment};
+use crate::numbers::moment;
 use crate::opening::{harm, live_name, live_period};
-use crate::outcome::{IncidentStatus, LiveIncident};
+use causet_report::outcome::{IncidentStatus, LiveIncident};
+use causet_report::units::show_duration as duration;
 
 const MAX_LANES: usize = 10;
 /// The analysis of an incident includes this much before and after it, as the normal traffic to compare with.

@@ -4,7 +4,7 @@ use super::cards::SUSPECTS;
 use super::parts::prose;
 use crate::markup::escape;
 use crate::opening::{harm, name, when};
-use crate::outcome::{Incident, Report};
+use causet_report::outcome::{Incident, Report};
 use std::ops::Range;
 
 const MAX_INCIDENTS: usize = 10;

@@ -2,8 +2,9 @@
 
 use super::chart::{Series, chart_below};
 use crate::markup::escape;
-use crate::numbers::{clock, duration};
+use crate::numbers::clock;
 use causet_report::outcome::{Incident, ServerAccount, ServerFault, ServerLane};
+use causet_report::units::show_duration as duration;
 
 const TICKS: u64 = 4;
 

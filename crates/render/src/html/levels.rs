@@ -2,7 +2,7 @@
 
 use crate::html;
 use crate::lattice::draw;
-use crate::outcome::Report;
+use causet_report::outcome::Report;
 
 /// A drawing for each history.
 pub(super) fn page(out: &mut String, report: &Report) {

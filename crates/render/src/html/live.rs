@@ -9,9 +9,10 @@ use super::frame::{self, Home};
 use super::parts::{Fold, Links, Page, name, prose, table};
 use super::{Setting, incident_log, main};
 use crate::markup::escape;
-use crate::numbers::{clock, count, counted, duration, moment};
-use crate::outcome::{Comparison, Report, TimeWindow};
+use crate::numbers::{clock, moment};
 use causet_checkers::order::Sort;
+use causet_report::outcome::{Comparison, Report, TimeWindow};
+use causet_report::units::{counted, show_count as count, show_duration as duration};
 
 /// Seconds in the chart of rates.
 #[doc(hidden)]

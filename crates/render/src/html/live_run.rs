@@ -1,11 +1,12 @@
 //! A test of real processes: its figures, and a plot of latency and rate over time with the faults as bands.
 
 use super::parts::NAME;
-use crate::markup::{escape, shorten};
-use crate::numbers::{count, duration};
-use crate::outcome::{LiveRun, RunInterval};
+use crate::markup::escape;
 use crate::servers::{Excerpt, excerpts};
 use crate::text::live_run::{figures, shrunk};
+use causet_checkers::shorten;
+use causet_report::outcome::{LiveRun, RunInterval};
+use causet_report::units::{show_count as count, show_duration as duration};
 
 /// The height of each of the two plots, and of the line of text above it, in pixels.
 const PLOT: f64 = 130.0;

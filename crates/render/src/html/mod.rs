@@ -42,13 +42,17 @@ pub(super) use parts::{Links, name, table};
 
 use super::cases::{Case, Level, cases, describe};
 use super::headline::{coverage, instead_of_no_findings};
-use super::markup::{escape, shorten};
-use super::numbers::{count, share};
+use super::markup::escape;
+use super::numbers::share;
 use super::opening::{self, Kind};
 use super::text::distinctions;
 use super::{Look, Renderer, Syntax, filtered, lattice};
-use crate::outcome::{Answer, Confidence, Finding, IncidentStatus, Problem, Report, Severity, Source, Summary, Weight};
 use cards::Card;
+use causet_checkers::shorten;
+use causet_report::outcome::{
+    Answer, Confidence, Finding, IncidentStatus, Problem, Report, Severity, Source, Summary, Weight,
+};
+use causet_report::units::show_count as count;
 use incident_log::IncidentLog;
 use parts::{Fold, NAME, Page, prose};
 use std::collections::BTreeSet;

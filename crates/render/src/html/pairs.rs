@@ -2,8 +2,8 @@
 
 use super::parts::{name, omitted, table};
 use crate::markup::escape;
-use crate::outcome::{ProvokedPair, ProvokedRace, ProvokedRequest, Report, RowDifferenceKind};
 use crate::pairs::{also, around_hold, consequences, groups, label, lines_of_code, place, status, without_repeats};
+use causet_report::outcome::{ProvokedPair, ProvokedRace, ProvokedRequest, Report, RowDifferenceKind};
 
 /// Number of cards that begin unfolded.
 const UNFOLDED: usize = 3;

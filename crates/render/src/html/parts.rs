@@ -1,8 +1,9 @@
 //! What pages are made of: sections, tables, names from the input, and links to spans.
 
-use crate::markup::{escape, shorten};
-use crate::numbers::count;
-use crate::outcome::SpanRef;
+use crate::markup::escape;
+use causet_checkers::shorten;
+use causet_report::outcome::SpanRef;
+use causet_report::units::show_count as count;
 
 /// Maximum length of a name in characters.
 pub(super) const NAME: usize = 300;

@@ -3,8 +3,9 @@
 use super::chart::{Series, chart_below};
 use super::incidents;
 use crate::course::{DAY_NS, onset, rows, timeline};
-use crate::numbers::{clock, duration, moment};
-use crate::outcome::Report;
+use crate::numbers::{clock, moment};
+use causet_report::outcome::Report;
+use causet_report::units::show_duration as duration;
 
 pub(super) fn page(out: &mut String, report: &Report) {
     let Some(timeline) = timeline(report) else { return };

@@ -3,8 +3,8 @@
 use super::argument;
 use super::parts::{Links, name, prose};
 use crate::markup::escape;
-use crate::outcome::{Certainty, Race, RaceExample, Reason};
 use crate::races::{Boundary, STATEMENT_WIDTH, advice, boundaries, brief, notes};
+use causet_report::outcome::{Certainty, Race, RaceExample, Reason};
 
 pub(super) fn race(out: &mut String, race: &Race, links: Links<'_>) {
     if race.certainty == Certainty::Possible {

@@ -12,8 +12,9 @@ use super::parts::{Fold, Links, Page, name, omitted, table_with_heads, term};
 use super::{Setting, breakdown, main, summary};
 use crate::headline::warnings;
 use crate::markup::escape;
-use crate::numbers::{count, counted, duration, moment};
-use crate::outcome::{Breakdown, MatchingTrace, QueryRow, Report, ShownTrace};
+use crate::numbers::moment;
+use causet_report::outcome::{Breakdown, MatchingTrace, QueryRow, Report, ShownTrace};
+use causet_report::units::{counted, show_count as count, show_duration as duration};
 use serde_json::Value;
 use std::collections::BTreeSet;
 

@@ -3,9 +3,10 @@
 use super::parts::{name, term};
 use super::ticks;
 use crate::course::onset_ns;
-use crate::numbers::{clock, count, counted};
+use crate::numbers::clock;
 use crate::opening;
-use crate::outcome::{DurationPlot, PlotCell, Report};
+use causet_report::outcome::{DurationPlot, PlotCell, Report};
+use causet_report::units::{counted, show_count as count};
 use std::collections::BTreeMap;
 use std::fmt::Write;
 

@@ -5,11 +5,12 @@
 //! the lanes, which begins and ends between the neighboring calls and returns.
 
 use crate::cases::{FAULTS, fault_text};
-use crate::markup::{escape, shorten};
-use crate::outcome::{FaultDuring, Report, ViolatingOperation, Violation};
+use crate::markup::escape;
 use crate::timeline::full_label;
 use crate::{Look, Renderer, Syntax, filtered};
 use causet_checkers::order::Sort;
+use causet_checkers::shorten;
+use causet_report::outcome::{FaultDuring, Report, ViolatingOperation, Violation};
 use std::collections::BTreeMap;
 use std::fmt::Write;
 
@@ -286,7 +287,7 @@ fn about(operation: &ViolatingOperation) -> String {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::outcome::{FaultWindow, OperationStatus, Value};
+    use causet_report::outcome::{FaultWindow, OperationStatus, Value};
     use causet_report::statistics::mixed;
 
     fn operation(index: u64, process: &str, call: i64, ret: Option<i64>) -> ViolatingOperation {

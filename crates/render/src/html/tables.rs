@@ -3,13 +3,15 @@
 use super::parts::{Fold, NAME, Page, name, omitted, table, term};
 use crate::cases::Case;
 use crate::headline::repairs;
-use crate::markup::{escape, shorten};
-use crate::numbers::{count, duration, moment};
+use crate::markup::escape;
+use crate::numbers::moment;
 use crate::opening::{self, Kind};
-use crate::outcome::{
+use crate::text::distinctions;
+use causet_checkers::shorten;
+use causet_report::outcome::{
     Analysis, Bottleneck, Dependency, InputAccount, OperationStats, RemarkKind, Report, SlowTrace, WaitKind,
 };
-use crate::text::distinctions;
+use causet_report::units::{show_count as count, show_duration as duration};
 
 /// The sections at the end of a page, which begin folded.
 pub(super) fn all(page: &mut Page, report: &Report, cases: &[Case<'_>], most: usize) {

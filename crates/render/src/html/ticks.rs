@@ -1,7 +1,8 @@
 //! Round places on the axes of charts, and their markup.
 
 use crate::course::DAY_NS;
-use crate::numbers::{clock, count, duration, moment};
+use crate::numbers::{clock, moment};
+use causet_report::units::{show_count as count, show_duration as duration};
 
 const MILLISECOND: u64 = 1_000_000;
 const SECOND: u64 = 1_000_000_000;

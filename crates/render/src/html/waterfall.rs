@@ -2,9 +2,9 @@
 
 use super::parts::{name as text, omitted, table};
 use crate::markup::escape;
-use crate::numbers::duration;
-use crate::outcome::{PathStep, Report, Waterfall, WaterfallRow};
 use crate::text::waterfall::{details, facts, fitting, name, timed, times};
+use causet_report::outcome::{PathStep, Report, Waterfall, WaterfallRow};
+use causet_report::units::show_duration as duration;
 
 /// Maximum indentation of a span.
 const DEEPEST: u64 = 30;

@@ -5,10 +5,10 @@ use super::cards::Card;
 use super::parts::{Links, name, omitted, prose};
 use crate::markup::escape;
 use crate::numbers::clock;
-use crate::outcome::{FaultWindow, Report, Why, WhyStep};
 use crate::text::why::handler_step;
 use causet_checkers::beginning;
 use causet_checkers::order::Sort;
+use causet_report::outcome::{FaultWindow, Report, Why, WhyStep};
 
 /// Maximum number of explanations.
 pub(super) const EXPLANATIONS: usize = 20;

@@ -6,11 +6,11 @@ mod escape;
 use super::cases::{Case, by_severity, cases_beside, describe, is_passing_change};
 use super::grouping::stated_faults;
 use super::headline::{condition, coverage, headline, ignored_files, warnings};
-use super::markup::shorten;
 use super::printable::printable;
 use super::{Look, Renderer, Syntax, filtered, text};
 use crate::opening::{self, is_secondary};
-use crate::outcome::{Answer, Finding, Report};
+use causet_checkers::shorten;
+use causet_report::outcome::{Answer, Finding, Report};
 use document::Comment;
 use escape::{fenced, inline};
 

@@ -1,9 +1,9 @@
 //! The vector clocks in the answer of `causet order`: a column for each event, and the comparisons that decide.
 
 use crate::Look;
-use crate::numbers::counted;
 use crate::style::{DIM, HEAD};
 use causet_report::outcome::{ClockComparison, ComparedSpan, EventClock, OrderClocks, Pair};
+use causet_report::units::counted;
 use std::collections::{BTreeMap, BTreeSet};
 
 pub(super) fn text(out: &mut String, clocks: &OrderClocks, pair: &Pair, look: &Look) {

@@ -4,9 +4,9 @@ use super::distinctions::distinctions;
 use super::overview::{Table, row, table};
 use crate::Look;
 use crate::changes::{COLUMNS, UNPROVEN, differences, structural, summary};
-use crate::numbers::counted;
-use crate::outcome::{Changes, Finding, Report};
 use crate::style::{BAD, DIM};
+use causet_report::outcome::{Changes, Finding, Report};
+use causet_report::units::counted;
 
 /// All of a comparison that was asked for.
 pub(super) fn text(out: &mut String, report: &Report, changes: &Changes, look: &Look) {

@@ -2,9 +2,9 @@
 
 use super::shortened;
 use crate::Look;
-use crate::numbers::count;
-use crate::outcome::{Distinction, Report};
 use crate::style::{DIM, HEAD};
+use causet_report::outcome::{Distinction, Report};
+use causet_report::units::show_count as count;
 
 /// Attribute values that distinguish slow and failed traces.
 pub(crate) fn distinctions(out: &mut String, all: &[Distinction], look: &Look, rows: usize) {

@@ -3,9 +3,10 @@
 use crate::Look;
 use crate::columns::truncated;
 use crate::grouping::{Group, groups, stated_faults};
-use crate::numbers::{count, counted, moment};
-use crate::outcome::{Analysis, Finding, Report, ServerFault, Severity};
+use crate::numbers::moment;
 use crate::style::{BAD, DIM, GOOD, HEAD, ODD};
+use causet_report::outcome::{Analysis, Finding, Report, ServerFault, Severity};
+use causet_report::units::{counted, show_count as count};
 use std::collections::BTreeSet;
 use unicode_width::UnicodeWidthStr;
 

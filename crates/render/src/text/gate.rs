@@ -2,9 +2,9 @@
 
 use super::more;
 use crate::Look;
-use crate::outcome::{Answer, Finding, Gate, Problem, Report, Source, SpanRef, Weight};
 use crate::style::{BAD, DIM, ODD, mark};
 use causet_checkers::order::Sort;
+use causet_report::outcome::{Answer, Finding, Gate, Problem, Report, Source, SpanRef, Weight};
 
 /// Everything except the results of checks.
 pub(super) fn gate(out: &mut String, report: &Report, gate: &Gate, look: &Look) {

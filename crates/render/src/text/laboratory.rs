@@ -2,14 +2,14 @@
 
 use super::more;
 use crate::Look;
-use crate::numbers::{count, counted, duration};
-use crate::outcome::{
+use crate::style::{BAD, DIM, GOOD, HEAD, ODD};
+use anstyle::Style;
+use causet_report::outcome::{
     ExhaustiveRun, FaultSummary, MutantRow, RunFailure, ScriptRun, ScriptStep, SeedSearch, Simulation, StoryLine,
     Sweep, SweepRow, Unjudged,
 };
-use crate::style::{BAD, DIM, GOOD, HEAD, ODD};
-use crate::units::show_seconds;
-use anstyle::Style;
+use causet_report::units::show_seconds;
+use causet_report::units::{counted, show_count as count, show_duration as duration};
 
 pub(super) fn simulation(out: &mut String, of: &Simulation, look: &Look) {
     let bug = of.mutant.as_ref().map_or_else(String::new, |mutant| format!(", with the seeded bug `{mutant}`"));

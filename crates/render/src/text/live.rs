@@ -2,8 +2,8 @@
 
 use crate::numbers::clock;
 use crate::opening::{harm, live_name, live_period};
-use crate::outcome::{Answer, CheckResult, IncidentEvent, IncidentNews, Report, SpanRef};
 use crate::{ndjson, onsets, tame};
+use causet_report::outcome::{Answer, CheckResult, IncidentEvent, IncidentNews, Report, SpanRef};
 
 /// A line for each error, violation, correction, summary of violations, finding, incident and root cause.
 #[doc(hidden)]

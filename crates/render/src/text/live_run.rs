@@ -3,10 +3,10 @@
 use super::shortened;
 use crate::Look;
 use crate::headline::covered;
-use crate::numbers::{count, counted, duration};
-use crate::outcome::{LiveRun, ScheduleSize};
 use crate::servers::{Excerpt, excerpts};
 use crate::style::{DIM, HEAD};
+use causet_report::outcome::{LiveRun, ScheduleSize};
+use causet_report::units::{counted, show_count as count, show_duration as duration};
 use std::collections::BTreeMap;
 
 const ERRORS_SHOWN: usize = 4;

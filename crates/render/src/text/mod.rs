@@ -21,17 +21,17 @@ pub(super) mod why;
 
 use super::cases::{KEYS, meanwhile, some_keys};
 pub(super) use super::columns::shortened;
-use super::numbers::{count, counted};
 use super::printable::printable;
 use super::style::{BAD, DIM, HEAD, ODD, mark};
 use super::timeline::{MAX_OPERATIONS, sources, timeline};
 use super::{Look, Renderer, Syntax, headline, lattice};
 use crate::opening;
-use crate::outcome::{
+use causet_checkers::order::Sort;
+use causet_report::outcome::{
     Answer, CheckResult, ExcuseKind, InputAccount, InputState, LabReport, RemarkKind, Report, Severity, Skip, Summary,
     Unknown, Violation,
 };
-use causet_checkers::order::Sort;
+use causet_report::units::{counted, show_count as count};
 use std::collections::BTreeSet;
 
 pub(super) const RENDERER: Renderer = Renderer::new("text", include_str!("../docs/text.md"), Syntax::Text, render);

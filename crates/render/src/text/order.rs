@@ -3,10 +3,10 @@
 use super::clocks::event_title;
 use super::more;
 use crate::Look;
-use crate::numbers::{count, counted, duration};
-use crate::outcome::{Concurrent, Evidenced, Order, OrderClocks, Pair, SpanEvent, Step};
 use crate::style::{DIM, GOOD, HEAD, ODD};
 use causet_report::outcome::ComparedSpan;
+use causet_report::outcome::{Concurrent, Evidenced, Order, OrderClocks, Pair, SpanEvent, Step};
+use causet_report::units::{counted, show_count as count, show_duration as duration};
 
 pub(super) fn text(out: &mut String, order: &Order, clocks: Option<&OrderClocks>, look: &Look) {
     match order {

@@ -5,11 +5,12 @@ use super::findings::Findings;
 use super::{more, shortened};
 use crate::changes::{COLUMNS, numbers, what};
 use crate::columns::{truncated, wrapped};
-use crate::numbers::{count, counted, duration, moment, share};
+use crate::numbers::{moment, share};
 use crate::opening::{self, Kind};
-use crate::outcome::{CallChange, CausalSummary, Changes, ExactSummary, Report, SlowTrace, Summary, Tables};
 use crate::style::{DIM, HEAD, ODD};
 use crate::{Look, course, filtered};
+use causet_report::outcome::{CallChange, CausalSummary, Changes, ExactSummary, Report, SlowTrace, Summary, Tables};
+use causet_report::units::{counted, show_count as count, show_duration as duration};
 use std::fmt::Write;
 use unicode_width::UnicodeWidthStr;
 

@@ -1,9 +1,9 @@
 //! Provoked pairs in the `text` report.
 
 use super::more;
-use crate::outcome::{Answer, PairOutcome, ProvokedPair, Report};
 use crate::style::{DIM, HEAD, ODD, mark};
 use crate::{Look, numbers, pairs};
+use causet_report::outcome::{Answer, PairOutcome, ProvokedPair, Report};
 use std::collections::BTreeSet;
 
 /// How many undecided pairs are named without `-v`, and how many further pairs of one harm.

@@ -3,10 +3,11 @@
 use super::more;
 use super::overview::{account, next_lines};
 use crate::columns::{shortened, wrapped};
-use crate::numbers::{count, duration, moment};
-use crate::outcome::{MatchingTrace, QueryRow, Report};
+use crate::numbers::moment;
 use crate::style::{HEAD, ODD};
 use crate::{Look, headline};
+use causet_report::outcome::{MatchingTrace, QueryRow, Report};
+use causet_report::units::{show_count as count, show_duration as duration};
 use serde_json::Value;
 use unicode_width::UnicodeWidthStr;
 

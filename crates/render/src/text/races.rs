@@ -1,9 +1,9 @@
 //! Races in the `text` report.
 
 use super::more;
-use crate::outcome::{RaceExample, Report, SpanRef};
 use crate::style::{DIM, HEAD, mark};
 use crate::{Look, races};
+use causet_report::outcome::{RaceExample, Report, SpanRef};
 
 pub(super) fn text(out: &mut String, report: &Report, look: &Look) {
     let limit = look.limit.unwrap_or(usize::MAX);

@@ -5,14 +5,15 @@ use crate::Look;
 use crate::changes::what;
 use crate::columns::{truncated, wrapped};
 use crate::grouping::stated_faults;
-use crate::numbers::{clock, count, counted, moment};
+use crate::numbers::{clock, moment};
 use crate::opening::{Claim, harm, name, service, when};
-use crate::outcome::{
+use crate::style::{BAD, DIM, GOOD, ODD};
+use anstyle::Style;
+use causet_report::outcome::{
     Analysis, Changes, Comparison, Confidence, Finding, Impact, Report, RootCause, ServerFault, Severity, TimeWindow,
     TraceGroup,
 };
-use crate::style::{BAD, DIM, GOOD, ODD};
-use anstyle::Style;
+use causet_report::units::{counted, show_count as count};
 
 /// Minimum score of unlikely suspects that are shown, relative to the first. A possible one may be brief and still severe.
 const RIVAL: f64 = 0.25;
@@ -398,7 +399,7 @@ fn waiting(services: &[String], slow: bool, cause: &str) -> Option<String> {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::outcome::{Aspect, CallChange};
+    use causet_report::outcome::{Aspect, CallChange};
 
     #[test]
     fn the_tick_is_only_for_good_news() {

@@ -3,8 +3,8 @@
 use super::more;
 use crate::Look;
 use crate::cases::tests_of;
-use crate::outcome::{Answer, Report, TestChange};
 use crate::style::{DIM, ODD, mark};
+use causet_report::outcome::{Answer, Report, TestChange};
 
 pub(super) fn text(out: &mut String, report: &Report, look: &Look) {
     let Some(changes) = &report.test_changes else { return };

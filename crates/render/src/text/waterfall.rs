@@ -3,10 +3,11 @@
 use super::overview::root_time;
 use super::{more, shortened};
 use crate::Look;
-use crate::numbers::{counted, duration, moment};
-use crate::outcome::{LinkDirection, Report, TimedEvent, Waterfall, WaterfallLink, WaterfallRow};
+use crate::numbers::moment;
 use crate::style::{BAD, DIM, GOOD, HEAD, ODD};
 use causet_checkers::order::Sort;
+use causet_report::outcome::{LinkDirection, Report, TimedEvent, Waterfall, WaterfallLink, WaterfallRow};
+use causet_report::units::{counted, show_duration as duration};
 use std::fmt::Write;
 use unicode_width::UnicodeWidthStr;
 

@@ -2,8 +2,8 @@
 
 use crate::Look;
 use crate::numbers::time_of_event;
-use crate::outcome::{CheckResult, FaultWindow, HandlerStep, LiveRun, Mechanism, Report, Why, WhyBasis};
 use crate::style::{BAD, DIM, HEAD, ODD};
+use causet_report::outcome::{CheckResult, FaultWindow, HandlerStep, LiveRun, Mechanism, Report, Why, WhyBasis};
 
 /// An explanation, with each line indented. A step names its trace unless that is the one of the span before.
 pub(crate) fn text(out: &mut String, why: &Why, run: Option<&LiveRun>, look: &Look) {

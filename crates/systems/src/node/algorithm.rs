@@ -1,9 +1,10 @@
 //! The definition of a system: an [`Algorithm`] and its [`SystemInfo`].
 
 use super::{Barrier, ClientOperation, ClockRules, Cluster, NodeId, Note, Performed, Random};
-use crate::registry::{Entry, suggest};
-use crate::units::duration;
 use causet_checkers::history::Value;
+use causet_checkers::suggest;
+use causet_report::registry::Entry;
+use causet_report::units::duration;
 
 /// What a system promises, for each kind of operation.
 pub type Promises = &'static [Promise];

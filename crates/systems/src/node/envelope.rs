@@ -6,7 +6,7 @@
 
 use super::codec::{self, Damage};
 use super::{Bytes, Stamp};
-use crate::trace_context::{KeyRules, PASSED_ON, TraceParent, read_headers};
+use causet_traces::trace_context::{KeyRules, PASSED_ON, TraceParent, read_headers};
 
 /// The context of a message.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -49,7 +49,7 @@ impl MessageContext {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::trace_context::Flags;
+    use causet_traces::trace_context::Flags;
 
     #[test]
     fn a_context_comes_back_and_damage_is_noticed() {

@@ -7,7 +7,7 @@
 //! [`Algorithm`] defines a whole system with its own message types: its servers and clients, its promise, its
 //! invariants, its known bugs and the faults that it tolerates. [`System`] is the type-erased form of any algorithm,
 //! for lists of systems; it exchanges messages as bytes (see [`codec`]). A message travels in an [`envelope`] with the
-//! sender's [`trace_context`](crate::trace_context) and clocks.
+//! sender's [`trace_context`](causet_traces::trace_context) and clocks.
 //!
 //! # What a system can use
 //!

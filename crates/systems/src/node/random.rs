@@ -15,7 +15,7 @@ impl Random {
     /// not change another.
     pub fn stream(seed: u64, label: &str) -> Self {
         // FNV-1a over the label, mixed with the seed by one step of the generator.
-        let hash = crate::statistics::fnv1a(label.bytes());
+        let hash = causet_report::statistics::fnv1a(label.bytes());
         let mut random = Self(seed ^ hash);
         random.next();
         Self(random.next() ^ hash.rotate_left(32))

@@ -17,10 +17,10 @@ use crate::algorithms::common::multi_key::{
 use crate::algorithms::common::transaction::{StepError, parse_integer};
 use crate::algorithms::common::{bytes_of, text_of};
 use crate::algorithms::is_paxos_instance;
-use crate::formats::{json_text, json_value};
 use crate::node::{ClientOperation, Response};
-use crate::trace_context::TraceParent;
 use causet_checkers::history::Value;
+use causet_formats::{json_text, json_value};
+use causet_traces::trace_context::TraceParent;
 
 /// A reply, or the text of an error.
 pub(super) type Replied = Result<Frame, String>;

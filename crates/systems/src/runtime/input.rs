@@ -3,7 +3,7 @@
 use crate::algorithms::cache::hits::Hits;
 use crate::node::host::Parcel;
 use crate::node::{ClientOperation, LogStatus, NodeId, Response};
-use crate::trace_context::TraceParent;
+use causet_traces::trace_context::TraceParent;
 use tokio::sync::oneshot;
 
 /// What sockets bring.

@@ -121,6 +121,6 @@ impl Job {
             parts.push(format!("{}/{}", self.output.trim_end_matches('/'), part.display()));
         }
         fs::File::create(folder.join("_SUCCESS"))?;
-        crate::durable::sync_folder(folder).map(|()| parts)
+        causet_formats::durable::sync_folder(folder).map(|()| parts)
     }
 }

@@ -2,7 +2,7 @@
 
 use crate::node::record::{EventDetail, RecordedKind, SpanRole};
 use crate::node::{ClientOperation, Response, Stamp};
-use crate::trace_context::TraceParent;
+use causet_traces::trace_context::TraceParent;
 use std::borrow::Cow;
 
 /// The bits of a lane that are the number of its server. The others are its incarnation.

@@ -24,8 +24,8 @@ use crate::node::{
     AnyNode, Barrier, ClientOperation, MILLISECOND, NodeClocks, NodeId, Note, Random, Response, Setup, SpanToken,
     Stamp, System, Values,
 };
-use crate::trace_context::{Flags, TraceParent};
 use causet_checkers::history::Value;
+use causet_traces::trace_context::{Flags, TraceParent};
 use std::borrow::Cow;
 use std::collections::{BTreeMap, VecDeque};
 use std::time::SystemTime;

@@ -7,7 +7,7 @@
 //! Once the file is installed, a batch is durable before the next one is written. So a damaged batch may be a torn write if
 //! it is the last one, and is lost data if an intact header follows it.
 
-use crate::durable::sync_folder;
+use causet_formats::durable::sync_folder;
 use std::fs::{self, File, OpenOptions};
 use std::io::{self, BufReader, Read, Seek, SeekFrom, Write};
 use std::path::Path;

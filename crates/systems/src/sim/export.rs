@@ -3,9 +3,9 @@
 use crate::node::record::attributes::{ExactPlace, add_event, clock_pairs, operation_pairs, resource, text_pair};
 use crate::node::record::{Recorder, SpanRow};
 use crate::node::{Declared, NodeId, Role};
-use crate::store::{NewLink, NewScope, NewSpan, ResourceId, ScopeId, StoreBuilder};
 use causet_checkers::history::Value;
 use causet_checkers::order::Sort;
+use causet_traces::store::{NewLink, NewScope, NewSpan, ResourceId, ScopeId, StoreBuilder};
 use std::collections::BTreeMap;
 
 /// The start of simulated time in exported traces: 1 January 2026, 00:00 UTC.

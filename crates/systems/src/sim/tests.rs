@@ -5,8 +5,8 @@ use super::faults;
 use super::{Cue, Load, SECOND, Schedule, SimConfig, When, Window, simulate};
 use crate::node::record;
 use crate::node::*;
-use crate::registry::Entry;
 use causet_checkers::history::Value;
+use causet_report::registry::Entry;
 use serde::{Deserialize, Serialize};
 
 #[derive(Clone, Debug, Serialize, Deserialize)]

@@ -17,7 +17,7 @@
 
 use super::{Call, Family};
 use crate::store::{Lists, SpanKind, SpanStore, StoredSpan};
-use crate::units::counted;
+use causet_report::units::counted;
 use fixedbitset::FixedBitSet;
 use foldhash::{HashMap, HashSet};
 use serde::{Deserialize, Serialize};

@@ -5,9 +5,9 @@
 //! show many different clocks.
 
 use super::{Call, Family};
-use crate::statistics::{grouped, sorted};
 use crate::store::{Any, ClockId, Resource, SpanKind, SpanStore, StoredSpan, Sym};
 use causet_checkers::order::Sort;
+use causet_report::statistics::{grouped, sorted};
 use fixedbitset::FixedBitSet;
 use foldhash::HashSet;
 

@@ -142,7 +142,7 @@ fn stated_parents(store: &SpanStore, by_trace: &Lists<u32>) -> (Vec<u32>, Vec<u3
     for (parent, span) in chunks.iter().flat_map(|(parents, _)| parents).zip(by_trace.items()) {
         parents[*span as usize] = *parent;
     }
-    (parents, crate::statistics::sorted(chunks.into_iter().flat_map(|(_, duplicates)| duplicates)))
+    (parents, causet_report::statistics::sorted(chunks.into_iter().flat_map(|(_, duplicates)| duplicates)))
 }
 
 /// Finds spans by their ids, in any trace.

@@ -16,7 +16,7 @@ use super::{Attempt, Family};
 use crate::store::{SpanStore, StoredSpan};
 use foldhash::HashMap;
 
-pub use crate::outcome::WaitKind as Gap;
+pub use causet_report::outcome::WaitKind as Gap;
 
 /// A part of a span's time: a gap, or else its own work.
 #[derive(Clone, Copy, Debug)]

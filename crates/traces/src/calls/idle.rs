@@ -5,8 +5,8 @@
 
 use super::Family;
 use crate::semconv;
-use crate::statistics::covered;
 use crate::store::{Any, SpanKind, SpanStore, StoredSpan, Sym};
+use causet_report::statistics::covered;
 use fixedbitset::FixedBitSet;
 use foldhash::HashMap;
 

@@ -6,8 +6,8 @@
 use super::Family;
 use super::family::SpanIndex;
 use crate::semconv;
-use crate::statistics::sorted;
 use crate::store::{Any, Lists, SpanKind, SpanStore, StoredSpan, Sym};
+use causet_report::statistics::sorted;
 use foldhash::HashMap;
 use std::collections::BTreeMap;
 

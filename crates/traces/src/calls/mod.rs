@@ -77,8 +77,6 @@ pub use blame::Because;
 #[doc(hidden)]
 pub use call::Call;
 #[doc(hidden)]
-pub use causet_report::stacks::raised_at;
-#[doc(hidden)]
 pub use continuations::LooseEnds;
 pub use conventions::Peers;
 #[doc(hidden)]

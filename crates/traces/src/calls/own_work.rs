@@ -6,9 +6,9 @@
 use super::call::FAR;
 use super::waiting::JITTER_OF_SIBLING;
 use super::{CallTable, Family};
-use crate::statistics::{covered, grouped};
 use crate::store::{SpanKind, SpanStore, StoredSpan};
 use causet_checkers::history::commands::PLAUSIBLE_SKEW_NANOS;
+use causet_report::statistics::{covered, grouped};
 use foldhash::HashMap;
 
 /// What the self times of the visits and calls of a store need to be corrected by.

@@ -4,8 +4,8 @@ use super::call::FAR;
 use super::{Call, Family};
 use crate::semconv;
 use crate::statements::databases::text;
-use crate::statistics::{hashed, mixed};
 use crate::store::{Any, SpanKind, SpanStore, StatusCode, StoredSpan, Sym};
+use causet_report::statistics::{hashed, mixed};
 
 /// Attributes that tell apart the requests of one span name, the most specific first. They are part of the class of a span,
 /// unlike its path, which may contain ids.

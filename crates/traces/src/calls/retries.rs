@@ -3,9 +3,9 @@
 use super::call::FAR;
 use super::waiting::precedes;
 use super::{Failures, Family, Peers};
-use crate::statistics::sorted;
 use crate::store::{SpanStore, StoredSpan};
 use causet_checkers::order::Sort;
+use causet_report::statistics::sorted;
 use fixedbitset::FixedBitSet;
 use foldhash::HashMap;
 

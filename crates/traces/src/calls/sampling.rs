@@ -8,9 +8,9 @@
 
 use super::Family;
 use super::summaries::whole_number;
-use crate::statistics::grouped;
 use crate::store::{Any, SpanStore, StoredSpan, Sym};
 use causet_checkers::order::Sort;
+use causet_report::statistics::grouped;
 use foldhash::HashMap;
 
 /// The weights of the spans of a store.

@@ -1,8 +1,8 @@
 //! Which service calls which.
 
 use super::{Call, Family, SpanWeights};
-use crate::statistics::collected;
 use crate::store::{SpanStore, StoredSpan};
+use causet_report::statistics::collected;
 use foldhash::HashMap;
 use petgraph::algo::kosaraju_scc;
 use petgraph::graph::{DiGraph, NodeIndex};
@@ -84,7 +84,9 @@ impl ServiceGraph {
     pub fn cycles(&self) -> Vec<Vec<&str>> {
         // Unlike petgraph's other algorithm for components, this one does not recurse.
         let components = kosaraju_scc(&self.graph).into_iter().filter(|services| services.len() > 1);
-        components.map(|services| crate::statistics::sorted(services.into_iter().map(|at| self.name(at)))).collect()
+        components
+            .map(|services| causet_report::statistics::sorted(services.into_iter().map(|at| self.name(at))))
+            .collect()
     }
 
     /// The services that a service calls, directly or through others, the nearest first.

@@ -6,8 +6,8 @@ use super::call::FAR;
 use super::failure::Ending;
 use super::retries::Retries;
 use super::{Failures, Family};
-use crate::statistics::{covered, grouped};
 use crate::store::{SpanKind, StoredSpan};
+use causet_report::statistics::{covered, grouped};
 
 const MS: u64 = 1_000_000;
 

@@ -44,7 +44,7 @@ fn transport_spans(store: &SpanStore, family: &Family) -> FixedBitSet {
     }
 
     let parents = transport.ones().filter_map(|span| family.parent(span));
-    let mut loops = crate::statistics::sorted(parents);
+    let mut loops = causet_report::statistics::sorted(parents);
     loops.dedup();
     loops.retain(|parent| is_loop(family, store.span(*parent), &transport));
     transport.extend(loops);

@@ -7,7 +7,7 @@ use super::failure::SpanOutcome;
 pub use super::failure::{CONTRADICTION_KEY, STATED_UNIT_KEY, UNDECIDED_KEY, UNREAD_KEY};
 use super::protocols::CODE_KEYS;
 use crate::store::{Any, SpanStore, StoredSpan, Sym};
-use crate::units::counted;
+use causet_report::units::counted;
 use fixedbitset::FixedBitSet;
 
 /// Whether the conventions define an attribute as a part of the outcome. It may be absent while all is well.

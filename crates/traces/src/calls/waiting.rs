@@ -9,8 +9,8 @@
 
 use super::Family;
 use super::call::ran_within_call;
-use crate::statistics::covered;
 use crate::store::{Any, SpanKind, SpanStore, StoredSpan};
+use causet_report::statistics::covered;
 use fixedbitset::FixedBitSet;
 
 /// When a parent waited for a child, by the parent's clock.

@@ -5,9 +5,9 @@
 
 use super::summaries::whole_number;
 use super::{Sampling, Summaries};
-use crate::statistics::{quantiles, weighted_quantile};
 use crate::store::{Any, SpanStore, StoredSpan};
 use causet_checkers::order::Sort;
+use causet_report::statistics::{quantiles, weighted_quantile};
 use foldhash::HashSet;
 
 /// The weights of the spans of a store.

@@ -8,9 +8,9 @@ use super::graph::{CausalGraph, EdgeKind, EventId};
 use super::recorded_order::{Clocked, RecordedOrder};
 use super::relation::Relation;
 use super::{Order, span_ref};
-use crate::outcome::{ComparedSpan, Concurrent, EventClock, Evidenced, OrderClocks, Pair, SpanEvent, Step};
 use crate::store::SpanStore;
 use causet_checkers::order::Sort;
+use causet_report::outcome::{ComparedSpan, Concurrent, EventClock, Evidenced, OrderClocks, Pair, SpanEvent, Step};
 use std::cell::LazyCell;
 
 /// The spans of one call: an operation, its attempt, and the span of the server.

@@ -1,9 +1,9 @@
 //! Problems in the trace data. Each kind is reported once, with a count and an example.
 
 use super::span_ref;
-use crate::outcome::ProblemCount;
 use crate::store::SpanStore;
 use causet_checkers::order::Sort;
+use causet_report::outcome::ProblemCount;
 
 /// A kind of problem.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, PartialOrd, Ord)]

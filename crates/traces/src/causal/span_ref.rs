@@ -1,7 +1,7 @@
 //! Spans and their positions, as reports refer to them.
 
-use crate::outcome::{Place, Position, SpanRef};
 use crate::store::{PositionUnit, SpanStore};
+use causet_report::outcome::{Place, Position, SpanRef};
 
 /// A position in an input for a report.
 pub fn place(input: &str, unit: PositionUnit, number: u64) -> Place {

@@ -331,7 +331,7 @@ fn what_is_left_of_a_trace_never_denies_an_order() {
                 assert!(pair.relation == truth || pair.relation == "unknown", "{}: {pair:?}, {truth}", context());
                 let ended = whole.span(whole_a).end() > 0 && whole.span(whole_b).end() > 0;
                 assert!(round % 4 > 0 || !ended || pair.relation == truth, "{}: {pair:?}, {truth}", context());
-                let listed = |places: &[crate::outcome::SpanEvent]| places.contains(&pair.to);
+                let listed = |places: &[causet_report::outcome::SpanEvent]| places.contains(&pair.to);
                 assert_eq!(listed(&list.unknown), pair.relation == "unknown", "{}", context());
                 assert_eq!(listed(&list.concurrent), pair.relation == "concurrent", "{}", context());
                 let (start, _) = comparer.pair((a, At::Start), (b, At::Start)).unwrap();

@@ -1,8 +1,8 @@
 //! The exception of a span as fields, for conditions and groups. SDKs record it as an event or as a log record, which
 //! becomes an event. Some formats have it as attributes.
 
-use crate::calls::raised_at;
 use crate::store::{Any, LogKeys, Rows, SpanStore, StoredSpan, Sym, before_cut};
+use causet_report::stacks::raised_at;
 use std::borrow::Cow;
 
 /// A part of the exception of a span.

@@ -2,9 +2,9 @@
 
 use super::Attribute;
 use crate::calls::Sampling;
-use crate::statistics::weighted_quantile;
 use crate::store::{Any, SpanStore, StoredSpan};
 use causet_checkers::order::Sort;
+use causet_report::statistics::weighted_quantile;
 use serde_json::Number;
 
 /// The number that a value is, also as text. NaN and the infinities are none.

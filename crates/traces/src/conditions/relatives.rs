@@ -8,8 +8,8 @@
 //! message, so a match on the other side of its links is only possible.
 
 use crate::calls::Family;
-use crate::statistics::sorted;
 use crate::store::{SpanStore, StoredSpan};
+use causet_report::statistics::sorted;
 use foldhash::HashSet;
 
 #[derive(Clone, Copy, PartialEq, Eq)]

@@ -12,9 +12,9 @@
 
 use crate::calls::{Failures, Family};
 use crate::ids::templates;
-use crate::outcome::CallChange;
 use crate::private::Privacy;
 use crate::store::{Any, Rows, SpanStore, StoredSpan, Sym};
+use causet_report::outcome::CallChange;
 use foldhash::HashMap;
 
 /// A report shows nothing that is nested deeper.

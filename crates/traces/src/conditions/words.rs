@@ -3,8 +3,8 @@
 //! That is all that the gate searches. A search adds what `shown` finds.
 
 use super::ExceptionField;
-use crate::calls::raised_at;
 use crate::store::{Any, Rows, SpanStore, StoredSpan, Sym, before_cut};
+use causet_report::stacks::raised_at;
 
 /// The attributes of spans and events that are names or messages.
 const KEYS: [&str; 4] = ["error.type", "exception.message", "exception.type", "http.route"];

@@ -3,7 +3,7 @@
 //! Templates can't express these conventions: a span may carry several operations, and its meaning may depend on other
 //! spans. So the rule of a set selects the spans, and its template `f`, `{@ID}`, names the code that reads them.
 
-use crate::registry::Entry;
+use causet_report::registry::Entry;
 
 /// The text of a rule, before it is parsed. Omitted filters match every span.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]

@@ -4,10 +4,10 @@ use super::profile::{Activity, CriticalPaths};
 use super::requests::request_costs;
 use super::what_if::Schedule;
 use crate::calls::{Family, Gap};
-use crate::outcome::{Bottleneck, RequestCost, Speedup};
-use crate::statistics::{collected, grouped, quantiles};
 use crate::store::SpanStore;
 use causet_checkers::order::Sort;
+use causet_report::outcome::{Bottleneck, RequestCost, Speedup};
+use causet_report::statistics::{collected, grouped, quantiles};
 use std::cmp::Reverse;
 
 /// For so many operations, the effect of a speedup is calculated.

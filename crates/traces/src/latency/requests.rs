@@ -2,10 +2,10 @@
 
 use super::profile::{Activity, CriticalPaths};
 use crate::calls::{Family, Gap, Sampling};
-use crate::outcome::{RequestCost, RequestWait};
-use crate::statistics::{collected, grouped};
 use crate::store::SpanStore;
 use causet_checkers::order::Sort;
+use causet_report::outcome::{RequestCost, RequestWait};
+use causet_report::statistics::{collected, grouped};
 use std::cmp::Reverse;
 
 /// The most root operations, and the most waits of each, that are kept.

@@ -491,7 +491,7 @@ mod tests {
         for seed in 0..60_u64 {
             let distinct = [1, 5, u64::MAX][seed as usize % 3];
             let numbers: Vec<u64> =
-                (0..=seed * 7).map(|row| crate::statistics::mixed(seed << 32 | row) % distinct).collect();
+                (0..=seed * 7).map(|row| causet_report::statistics::mixed(seed << 32 | row) % distinct).collect();
             let nulls_of_four = seed % 5;
             let texts: Vec<_> =
                 numbers.iter().map(|n| (n % 4 >= nulls_of_four).then(|| Cow::from(n.to_string()))).collect();

@@ -6,8 +6,8 @@
 use super::attributes::{Any, Rows};
 use super::spans::{Event, SpanId, SpanKind, SpanStore, StoredSpan};
 use super::strings::Sym;
-use crate::statistics::mixed;
 use causet_checkers::order::Sort;
+use causet_report::statistics::mixed;
 use foldhash::HashMap;
 use std::cmp::Reverse;
 use std::collections::BTreeMap;

@@ -6,6 +6,7 @@ use crate::cli::args::{Configuration, Global, Inconclusive};
 use crate::cli::ids::Ids;
 use crate::cli::{limits, model, notes, output};
 use causet_checkers::history::Value;
+use causet_checkers::no_such;
 use causet_checkers::verdict::CauseKind;
 use causet_collect::{
     Addresses, ClusterConsistency, ClusterOptions, CollectOptions, Durability, Publish, Route, StoreOptions, TlsOptions,
@@ -18,7 +19,6 @@ use causet_pipeline::{CheckOptions, OperationOrder, clocks_within};
 use causet_platform::external::ModelProgram;
 use causet_render::{last_line, news, news_as_json};
 use causet_report::outcome::{Answer, InputError, Leniency, Ruling};
-use causet_report::registry::no_such;
 use causet_report::units::{ClockDifference, duration, size};
 use std::ffi::OsString;
 use std::net::{IpAddr, SocketAddr};

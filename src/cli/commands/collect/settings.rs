@@ -5,8 +5,8 @@
 
 use super::Arguments;
 use crate::cli::commands::{Cli, Command};
+use causet_checkers::suggest;
 use causet_gate::config::Loaded;
-use causet_report::registry::suggest;
 use clap::{Arg, CommandFactory, FromArgMatches};
 use std::ffi::OsString;
 use toml::{Spanned, Value};

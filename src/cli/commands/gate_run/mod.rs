@@ -7,13 +7,13 @@ mod histories;
 mod recorder;
 mod recording;
 
-use super::analyze::quoted;
 use super::init;
 use crate::cli::args::Configuration;
 use causet_analyses::compare::structure::{MergedFile, StructureFile};
 use causet_collect::Arrivals;
 use causet_gate::config::DataKind;
 use causet_pipeline::plan::Plan;
+use causet_pipeline::quoted;
 use causet_pipeline::{Context, Inputs, kept};
 use causet_render::counted;
 use causet_report::outcome::{Answer, Coverage, Gap, Gate, InputError, Judge, OmissionEffect, Report};

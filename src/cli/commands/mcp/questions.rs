@@ -3,6 +3,7 @@
 use super::arguments::ToolArguments;
 use super::spans;
 use crate::cli::{args, passwords};
+use causet_checkers::no_such;
 use causet_formats::input::{self, InputPlace};
 use causet_gate::config::Loaded;
 use causet_gate::rules::rules;
@@ -10,7 +11,6 @@ use causet_pipeline::explorer::{Explorer, Scope};
 use causet_pipeline::{self as pipeline, CheckOptions, DiffOptions, Inputs, RaceOptions};
 use causet_render::{self as report, Look};
 use causet_report::outcome::Report;
-use causet_report::registry::no_such;
 use std::sync::Arc;
 
 const DEFAULT_ROWS: usize = 15;

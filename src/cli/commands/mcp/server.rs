@@ -5,12 +5,12 @@ use super::questions::Question;
 use super::relay::{BUFFER_BYTES, LineRelay};
 use super::tools::{self, ToolEntry};
 use crate::cli::notes::printed;
+use causet_checkers::no_such;
 use causet_checkers::verdict::CauseKind;
 use causet_gate::config::Loaded;
 use causet_pipeline::explorer::Explorer;
 use causet_pipeline::{Context, Inputs};
 use causet_render::Syntax;
-use causet_report::registry::no_such;
 use rmcp::model::{
     CallToolRequestParams, CallToolResponse, CallToolResult, ContentBlock, Implementation, JsonObject, ListToolsResult,
     PaginatedRequestParams, ServerCapabilities, ServerConfig, Tool, ToolAnnotations,

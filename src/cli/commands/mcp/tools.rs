@@ -5,7 +5,7 @@ use super::arguments::{
     SPAN_ID, TRACE_ID, ToolArguments, UNTIL, WHERE,
 };
 use super::questions::{self, Question};
-use causet_report::registry::no_such;
+use causet_checkers::no_such;
 use serde_json::{Map, Value};
 
 pub(super) struct ToolEntry {

@@ -5,12 +5,12 @@ mod baseline;
 mod in_tests;
 mod traffic;
 
-use super::analyze::quoted;
 use crate::cli::args::{self, Global};
 use crate::cli::{job, limits, output};
 use baseline::Stage;
-use causet_harness::probe::DatabaseUrl;
+use causet_pipeline::quoted;
 use causet_pipeline::{Context, Done};
+use causet_platform::database::DatabaseUrl;
 use causet_provoke::{
     Observer, Provocation, ProvokeError, ReleasedForms, Restoration, ScratchDatabase, SearchOptions, SearchedPairs,
 };

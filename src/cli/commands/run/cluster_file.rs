@@ -2,9 +2,9 @@
 
 use super::{Arguments, PROGRAM_RATE, Setup, is_cluster_file, replay};
 use crate::cli::browser;
+use causet_checkers::no_such;
 use causet_harness::namespaced::{NamespacedCluster, WorkloadRequest, enter_namespaces};
 use causet_harness::runner::{ClusterUnderTest, Disruption, Role, TrialPlan};
-use causet_report::registry::no_such;
 use std::collections::BTreeMap;
 use std::path::Path;
 

@@ -3,10 +3,10 @@
 use super::schedule::ScheduleFile;
 use super::{Arguments, Setup, perform, setup};
 use crate::cli::args::words;
-use crate::cli::commands::analyze::quoted;
 use crate::cli::{limits, passwords};
 use causet_harness::runner::{Conducted, HISTORY_FILE, OutFolder, RunSchedule, SCHEDULE_FILE, TrialPlan};
 use causet_pipeline::Context;
+use causet_pipeline::quoted;
 use causet_pipeline::systems::shrink_run::{ViolatedRun, shrink_run};
 use causet_report::outcome::{Answer, InputError, RemarkKind, Report};
 use clap::{Args, FromArgMatches};

@@ -5,10 +5,10 @@
 use super::{Access, Handler, Structure, Visits};
 use crate::change::CHANCE;
 use crate::compare::replaced_ids::possible_routes;
-use crate::outcome::{Evidence, Finding, Severity, fingerprint};
-use crate::registry::Entry;
-use crate::statistics::chance_of_rise;
 use causet_checkers::order::Sort;
+use causet_report::outcome::{Evidence, Finding, Severity, fingerprint};
+use causet_report::registry::Entry;
+use causet_report::statistics::chance_of_rise;
 use std::cmp::Reverse;
 use std::collections::BTreeSet;
 
@@ -215,7 +215,7 @@ impl Comparison<'_> {
 
             // A loop that has one more row to visit is no new loop.
             let severity = if 2 * after >= 3 * before { Severity::Medium } else { Severity::Low };
-            let what = format!("calls `{call}` {} instead of {before}", crate::units::counted(after, "time"));
+            let what = format!("calls `{call}` {} instead of {before}", causet_report::units::counted(after, "time"));
             self.report(["times", call], severity, &what, rise);
         }
     }

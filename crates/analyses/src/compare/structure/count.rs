@@ -3,11 +3,11 @@
 use super::by_test::{TestNames, TestRuns};
 use super::names::{Name, Names, Spelling, Vocabulary, incomplete_traces, is_served};
 use super::{Handler, Structure, Target};
-use crate::calls::waiting::{is_leaked, precedes};
-use crate::calls::{Classes, Failures, Family};
-use crate::causal::resolution::Resolutions;
-use crate::causal::span_ref;
-use crate::store::{SpanKind, SpanStore, StoredSpan};
+use causet_traces::calls::waiting::{is_leaked, precedes};
+use causet_traces::calls::{Classes, Failures, Family};
+use causet_traces::causal::resolution::Resolutions;
+use causet_traces::causal::span_ref;
+use causet_traces::store::{SpanKind, SpanStore, StoredSpan};
 use causet_traces::transactions::{CodePlaces, StatementSpans};
 use foldhash::HashMap;
 use foldhash::fast::RandomState;

@@ -27,7 +27,7 @@ pub use snapshot::{HandlerDiff, StructureSnapshot};
 pub use text::StructureFile;
 
 use crate::change::CHANCE;
-use crate::outcome::SpanRef;
+use causet_report::outcome::SpanRef;
 use serde::{Deserialize, Serialize};
 use std::collections::{BTreeMap, BTreeSet};
 

@@ -6,14 +6,14 @@
 
 use super::aliases::{FileNames, has_path};
 use super::{Access, Target};
-use crate::calls::{Databases, Family};
-use crate::outcome::fingerprint;
-use crate::statements::{shape, summary};
-use crate::store::{SpanKind, SpanStore, StoredSpan, Sym};
+use causet_report::outcome::fingerprint;
+use causet_traces::calls::{Databases, Family};
 use causet_traces::ids::without_id_words;
 use causet_traces::private::{is_route_pattern, masked_name, strictly_masked_name, without_secrets};
 use causet_traces::semconv;
+use causet_traces::statements::{shape, summary};
 use causet_traces::store::repair::Renaming;
+use causet_traces::store::{SpanKind, SpanStore, StoredSpan, Sym};
 use causet_traces::transactions::AttributeNames;
 use foldhash::HashMap;
 use std::borrow::Cow;

@@ -13,7 +13,7 @@
 use super::changes::MIN_VISITS_OF_TEST;
 use super::names::canonical;
 use super::{Handler, Structure, Visits};
-use crate::outcome::{Answer, SpanRef};
+use causet_report::outcome::{Answer, SpanRef};
 use std::collections::{BTreeMap, BTreeSet};
 
 /// The facts about each handler.

@@ -2,7 +2,7 @@
 
 use super::{Cluster, Deed};
 use crate::detect::prelude::*;
-use crate::store::{SpanKind, StoredSpan};
+use causet_traces::store::{SpanKind, StoredSpan};
 
 /// The detector.
 pub(crate) const DETECTOR: Detector = Detector {

@@ -21,7 +21,7 @@ fn tally(view: &View<'_>, _: &Thresholds) -> Tally {
     for cluster in &view.clusters {
         let key = named(view.store, &[cluster.service]);
         // Each log elects a leader of its own, which is no flapping.
-        let logs = crate::statistics::grouped(cluster.of(Deed::Elected).map(|act| (act.log, act)));
+        let logs = causet_report::statistics::grouped(cluster.of(Deed::Elected).map(|act| (act.log, act)));
         let elections = logs.into_iter().map(|(_, acts)| acts).max_by_key(Vec::len).unwrap_or_default();
         tally.add(key, Cluster::count(view.store, elections.iter().copied()));
     }

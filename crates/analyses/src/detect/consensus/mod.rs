@@ -15,9 +15,9 @@ pub(super) mod two_leaders;
 use super::consensus_terms::{CONSENSUS_TERMS, ConsensusTerm};
 use super::tally::{Counts, Examples, Period, named};
 use super::{Settings, View};
-use crate::statistics::grouped;
-use crate::store::{Any, Event, SpanStore, StoredSpan, Sym};
 use causet_checkers::order::Sort;
+use causet_report::statistics::grouped;
+use causet_traces::store::{Any, Event, SpanStore, StoredSpan, Sym};
 
 /// What a node did.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]

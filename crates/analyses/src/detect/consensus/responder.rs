@@ -5,9 +5,9 @@
 //! `calls` says that its reply arrived, or if no other reply can have.
 
 use crate::detect::prelude::*;
-use crate::store::{SpanKind, StoredSpan};
 use causet_execution::execution::{Act, Event};
 use causet_traces::calls::Reply;
+use causet_traces::store::{SpanKind, StoredSpan};
 
 /// The request that was answered, at the end of any forwarding. `None` if the spans leave that open.
 pub(super) fn responder<'a>(view: &View<'a>, operation: StoredSpan<'a>) -> Option<StoredSpan<'a>> {

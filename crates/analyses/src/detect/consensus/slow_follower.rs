@@ -2,9 +2,9 @@
 
 use super::{Cluster, Deed};
 use crate::detect::prelude::*;
-use crate::outcome::fingerprint;
-use crate::statistics::{Histogram, grouped};
-use crate::store::Sym;
+use causet_report::outcome::fingerprint;
+use causet_report::statistics::{Histogram, grouped};
+use causet_traces::store::Sym;
 use std::collections::BTreeMap;
 
 /// The detector.

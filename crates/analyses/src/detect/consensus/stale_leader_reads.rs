@@ -3,9 +3,9 @@
 use super::responder::responder;
 use super::{Act, Cluster, Deed, log_of};
 use crate::detect::prelude::*;
-use crate::statistics::grouped;
-use crate::store::{Any, StoredSpan, Sym};
 use causet_checkers::order::Sort;
+use causet_report::statistics::grouped;
+use causet_traces::store::{Any, StoredSpan, Sym};
 use std::collections::BTreeSet;
 
 /// The detector.

@@ -2,7 +2,7 @@
 
 use super::{Cluster, Deed};
 use crate::detect::prelude::*;
-use crate::statistics::grouped;
+use causet_report::statistics::grouped;
 use std::collections::BTreeMap;
 
 /// The detector.

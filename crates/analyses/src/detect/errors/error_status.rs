@@ -1,9 +1,9 @@
 //! `error-status`: operations whose calls fail, and where those errors began.
 
-use crate::calls::{Because, Failures, Operation, SpanWeights};
-use crate::causal::span_ref;
 use crate::detect::prelude::*;
-use crate::store::StoredSpan;
+use causet_traces::calls::{Because, Failures, Operation, SpanWeights};
+use causet_traces::causal::span_ref;
+use causet_traces::store::StoredSpan;
 
 /// The detector.
 pub(crate) const DETECTOR: Detector = Detector {
@@ -131,7 +131,7 @@ fn judge(tally: &Tally, _: &Tally, thresholds: &Thresholds) -> Vec<Finding> {
             evidence(ORIGINS_NAME, origins as f64, "spans"),
         ];
         if counts.peaks[1].is_none() {
-            numbers.push(evidence(crate::outcome::Finding::EXPIRED_STREAMS, errors as f64, "spans"));
+            numbers.push(evidence(causet_report::outcome::Finding::EXPIRED_STREAMS, errors as f64, "spans"));
         }
         Some((if origins == 0 { lower(whole) } else { whole }, title, numbers))
     })
@@ -148,7 +148,7 @@ fn severity(share: f64, calls: u64, thresholds: &Thresholds) -> Severity {
 mod tests {
     use super::*;
     use crate::detect::found_by;
-    use crate::store::{NewSpan, StoreBuilder};
+    use causet_traces::store::{NewSpan, StoreBuilder};
 
     #[test]
     fn severity_follows_the_share() {

@@ -1,7 +1,7 @@
 //! `exception-cascade`: errors that make the calls of several other services fail.
 
 use crate::detect::prelude::*;
-use crate::store::{StoredSpan, Sym};
+use causet_traces::store::{StoredSpan, Sym};
 use std::collections::BTreeSet;
 
 /// The detector.

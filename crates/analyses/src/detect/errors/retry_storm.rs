@@ -1,9 +1,9 @@
 //! `retry-storm`: calls that are retried many times.
 
-use crate::calls::Operation;
 use crate::detect::prelude::*;
-use crate::store::{SpanStore, StoredSpan, Sym};
+use causet_traces::calls::Operation;
 use causet_traces::semconv;
+use causet_traces::store::{SpanStore, StoredSpan, Sym};
 use foldhash::{HashSet, HashSetExt};
 
 /// The detector.

@@ -1,9 +1,9 @@
 //! `timeout`: calls whose caller gave up while the callee was still working.
 
-use crate::calls::{Because, Call, Failures, Reply};
 use crate::detect::prelude::*;
-use crate::statistics::Histogram;
-use crate::store::{SpanKind, StoredSpan};
+use causet_report::statistics::Histogram;
+use causet_traces::calls::{Because, Call, Failures, Reply};
+use causet_traces::store::{SpanKind, StoredSpan};
 use std::collections::BTreeMap;
 
 /// The detector.

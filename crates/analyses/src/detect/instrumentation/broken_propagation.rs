@@ -1,8 +1,8 @@
 //! `broken-propagation`: the trace context was lost between a client and a server.
 
-use crate::calls::Databases;
 use crate::detect::prelude::*;
-use crate::store::{SpanKind, StoredSpan};
+use causet_traces::calls::Databases;
+use causet_traces::store::{SpanKind, StoredSpan};
 
 /// The detector.
 pub(crate) const DETECTOR: Detector = Detector {

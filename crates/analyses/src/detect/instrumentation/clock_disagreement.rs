@@ -1,12 +1,12 @@
 //! `clock-disagreement`: recorded logical clocks that contradict the causal order.
 
-use crate::causal::{
+use crate::detect::prelude::*;
+use causet_report::statistics::{grouped, sorted};
+use causet_traces::causal::{
     CausalGraph, ClockKind, Disagreement, EventId, ExactEvent, ExactOrder, Id, Relation, SpanDisagreement,
     SpanDisagreements, are_of_starts, disagreements, has_recorded_clocks, span_disagreements,
 };
-use crate::detect::prelude::*;
-use crate::statistics::{grouped, sorted};
-use crate::store::SpanStore;
+use causet_traces::store::SpanStore;
 use std::collections::BTreeMap;
 
 /// The detector.

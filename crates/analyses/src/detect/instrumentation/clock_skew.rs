@@ -6,10 +6,10 @@
 //! continue after they responded, so it is only shown if it is consistent with the lower one.
 
 use crate::detect::prelude::*;
-use crate::outcome::fingerprint;
-use crate::statistics::collected;
-use crate::store::{ClockName, SpanStore};
-use crate::units::show_duration;
+use causet_report::outcome::fingerprint;
+use causet_report::statistics::collected;
+use causet_report::units::show_duration;
+use causet_traces::store::{ClockName, SpanStore};
 use std::collections::BTreeMap;
 
 /// The detector.
@@ -30,7 +30,7 @@ fn tally(view: &View<'_>, thresholds: &Thresholds) -> Tally {
     let (hosts, devices) = (Hosts::new(view.store), view.graph.family().devices(view.store));
     let least = least_skew(thresholds);
     let linked = view.graph.family().linked_messages(view.store);
-    let calls = crate::calls::Call::all(view.store, view.graph.family()).chain(linked).filter_map(|call| {
+    let calls = causet_traces::calls::Call::all(view.store, view.graph.family()).chain(linked).filter_map(|call| {
         let [from, to] = [call.caller, call.callee].map(|span| hosts.of[span.process_id().index()]);
         let bounds = call
             .skew_bounds(view.graph.family())
@@ -190,7 +190,7 @@ impl Hosts {
 mod tests {
     use super::*;
     use crate::detect::found_by;
-    use crate::store::{NewSpan, StoreBuilder};
+    use causet_traces::store::{NewSpan, StoreBuilder};
 
     /// Each instance of the service is behind its caller, and gets its own finding.
     fn found(what: &str) -> Vec<Finding> {

@@ -1,12 +1,12 @@
 //! `orphan-spans`: spans whose parent is not in the data although it should be.
 
 use crate::detect::prelude::*;
-use crate::statistics::grouped;
-use crate::store::{SpanKind, StoredSpan};
+use causet_report::statistics::grouped;
+use causet_traces::store::{SpanKind, StoredSpan};
 
 /// The detector.
 pub(crate) const DETECTOR: Detector = Detector {
-    entry: Entry::documented(crate::outcome::Finding::ORPHANS, include_str!("../docs/orphan-spans.md")),
+    entry: Entry::documented(causet_report::outcome::Finding::ORPHANS, include_str!("../docs/orphan-spans.md")),
     thresholds: &[
         threshold("least-spans", 1.0, "spans", "Minimum number of orphans of an operation to report"),
         threshold("few", 5.0, "spans", "Fewer orphans than this are always `low`"),

@@ -1,7 +1,7 @@
 //! Whether a recording looks like that of a running system. No detector reports that, but the report mentions it.
 
 use crate::detect::View;
-use crate::store::{SpanKind, StoredSpan};
+use causet_traces::store::{SpanKind, StoredSpan};
 use foldhash::HashSet;
 
 /// Whether a span after the watermark lacks a parent or a server span, which others of its class have.

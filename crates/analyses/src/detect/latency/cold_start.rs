@@ -2,8 +2,8 @@
 
 use crate::change::Margin;
 use crate::detect::prelude::*;
-use crate::statistics::{Histogram, quantile};
-use crate::store::{SpanKind, StoredSpan, Sym};
+use causet_report::statistics::{Histogram, quantile};
+use causet_traces::store::{SpanKind, StoredSpan, Sym};
 use std::collections::BTreeMap;
 
 /// The detector.

@@ -1,8 +1,8 @@
 //! `concurrency-limit`: spans whose calls wait for a free worker or connection of a pool.
 
 use crate::detect::prelude::*;
-use crate::statistics::{Histogram, covered, grouped, sorted};
-use crate::store::SpanStore;
+use causet_report::statistics::{Histogram, covered, grouped, sorted};
+use causet_traces::store::SpanStore;
 
 /// The detector.
 pub(crate) const DETECTOR: Detector = Detector {

@@ -1,8 +1,8 @@
 //! `cyclic-calls`: operations that call themselves through other services.
 
-use crate::calls::{Call, Operation, ServiceGraph};
 use crate::detect::prelude::*;
-use crate::store::Sym;
+use causet_traces::calls::{Call, Operation, ServiceGraph};
+use causet_traces::store::Sym;
 use foldhash::HashMap;
 
 /// The detector.

@@ -1,11 +1,11 @@
 //! `high-latency`: operations that take much longer than normal.
 
-use crate::calls::{Family, Identity};
 use crate::change::{HIGH_SLOWDOWN, MEDIUM_SLOWDOWN, Margin, Slowdown};
 use crate::detect::prelude::*;
-use crate::outcome::fingerprint;
-use crate::statistics::Histogram;
-use crate::store::{SpanStore, StoredSpan};
+use causet_report::outcome::fingerprint;
+use causet_report::statistics::Histogram;
+use causet_traces::calls::{Family, Identity};
+use causet_traces::store::{SpanStore, StoredSpan};
 
 /// The detector.
 pub(crate) const DETECTOR: Detector = Detector {
@@ -205,9 +205,9 @@ fn slow_calls(
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::causal::CausalGraph;
     use crate::detect::{Settings, Tallies};
-    use crate::store::{NewSpan, StoreBuilder};
+    use causet_traces::causal::CausalGraph;
+    use causet_traces::store::{NewSpan, StoreBuilder};
 
     fn store(durations: &[u64]) -> SpanStore {
         let mut builder = StoreBuilder::new();

@@ -1,11 +1,11 @@
 //! `hot-key`: a key that receives most of the calls of an operation.
 
-use crate::calls::Databases;
 use crate::detect::prelude::*;
-use crate::statistics::collected;
-use crate::store::{Any, SpanStore, StoredSpan, Sym};
 use causet_report::outcome::Quotation;
+use causet_report::statistics::collected;
+use causet_traces::calls::Databases;
 use causet_traces::semconv;
+use causet_traces::store::{Any, SpanStore, StoredSpan, Sym};
 use std::collections::BTreeMap;
 
 /// The detector.

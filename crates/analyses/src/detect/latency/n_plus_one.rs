@@ -1,9 +1,9 @@
 //! `n-plus-one`: a span that makes many sequential calls of one operation, where a single call would do.
 
-use crate::calls::Databases;
 use crate::detect::prelude::*;
-use crate::store::{Any, SpanKind, Sym};
 use causet_checkers::order::Sort;
+use causet_traces::calls::Databases;
+use causet_traces::store::{Any, SpanKind, Sym};
 
 /// The detector.
 pub(crate) const DETECTOR: Detector = Detector {
@@ -67,7 +67,7 @@ fn tally(view: &View<'_>, thresholds: &Thresholds) -> Tally {
     }
 
     // A caller with a loop for each of several statements counts once, or else its share would be divided among them.
-    for (LoopOwner { parent, names }, loops) in crate::statistics::grouped(loops.into_iter()) {
+    for (LoopOwner { parent, names }, loops) in causet_report::statistics::grouped(loops.into_iter()) {
         let calls: usize = loops.iter().flatten().map(size).sum();
         let counts = Counts {
             calls: calls as u64,

@@ -1,10 +1,10 @@
 //! `queueing`: calls and messages that wait long before they are handled.
 
-use crate::calls::Call;
 use crate::detect::prelude::*;
-use crate::statistics::Histogram;
-use crate::store::{SpanKind, StoredSpan};
+use causet_report::statistics::Histogram;
+use causet_traces::calls::Call;
 use causet_traces::causal::before::SpanTimes;
+use causet_traces::store::{SpanKind, StoredSpan};
 use std::sync::LazyLock;
 
 /// The detector.

@@ -1,9 +1,9 @@
 //! `repeated-tool-call`: an agent that calls a tool again and again with the same arguments.
 
 use crate::detect::prelude::*;
-use crate::statistics::{grouped, hashed, mixed};
-use crate::store::{Any, SpanStore, StoredSpan, Sym};
+use causet_report::statistics::{grouped, hashed, mixed};
 use causet_traces::conditions::AGENT_MARKS;
+use causet_traces::store::{Any, SpanStore, StoredSpan, Sym};
 
 /// The detector.
 pub(crate) const DETECTOR: Detector = Detector {
@@ -84,7 +84,7 @@ fn hash(store: &SpanStore, arguments: Any, depth: usize) -> Option<u64> {
         Any::Bool(flag) => mixed(u64::from(flag)),
         Any::Int(number) => mixed(!number.cast_unsigned()),
         Any::Double(number) => mixed(number.to_bits()),
-        Any::Bytes(bytes) => crate::statistics::fnv1a(store.attributes().bytes(bytes).iter().copied()),
+        Any::Bytes(bytes) => causet_report::statistics::fnv1a(store.attributes().bytes(bytes).iter().copied()),
         Any::List(rows) if depth < HIGHEST => {
             store.attributes().pairs(rows).fold(1, |all, (_, of)| mixed(all ^ inner(of)))
         }

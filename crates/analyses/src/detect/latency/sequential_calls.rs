@@ -1,7 +1,7 @@
 //! `sequential-calls`: different calls that a span makes one after the other, where they could run at the same time.
 
 use crate::detect::prelude::*;
-use crate::statistics::Histogram;
+use causet_report::statistics::Histogram;
 
 /// The detector.
 pub(crate) const DETECTOR: Detector = Detector {

@@ -11,9 +11,9 @@
 
 use super::Calls;
 use super::parties::Party;
-use crate::calls::{Attempt, Call, Family};
-use crate::store::{SpanKind, SpanStore, StoredSpan, Sym};
 use causet_checkers::history::commands::PLAUSIBLE_SKEW_NANOS;
+use causet_traces::calls::{Attempt, Call, Family};
+use causet_traces::store::{SpanKind, SpanStore, StoredSpan, Sym};
 use foldhash::HashMap;
 use serde::{Deserialize, Serialize};
 use std::collections::BTreeMap;

@@ -9,11 +9,11 @@ pub(super) mod request;
 pub(super) mod setting;
 pub(super) mod targets;
 
-use crate::calls::waiting::is_leaked;
-use crate::calls::{
+use causet_traces::calls::waiting::is_leaked;
+use causet_traces::calls::{
     Account, Amounts, Call, Classes, Databases, Failures, Family, Operation, OwnWork, RequestKinds, Sampling,
 };
-use crate::store::{Any, SpanKind, SpanStore, StatusCode, StoredSpan, Sym, Watermark};
+use causet_traces::store::{Any, SpanKind, SpanStore, StatusCode, StoredSpan, Sym, Watermark};
 use foldhash::HashSet;
 use ladder::Footing;
 use messages::Messages;

@@ -2,9 +2,9 @@
 
 use super::ladder::{Footing, Rungs, climb};
 use super::setting::Setting;
-use crate::calls::{Classes, Databases, Family};
-use crate::statements::summary;
-use crate::store::{MoreStrings, SpanKind, SpanStore, StoredSpan, Sym};
+use causet_traces::calls::{Classes, Databases, Family};
+use causet_traces::statements::summary;
+use causet_traces::store::{MoreStrings, SpanKind, SpanStore, StoredSpan, Sym};
 use foldhash::fast::RandomState;
 use foldhash::{HashMap, HashSet};
 use indexmap::IndexSet;

@@ -3,8 +3,8 @@
 //! The instances of most services are replicas that do the same work, and don't talk to each other. Where they do, as in
 //! a database, they are the nodes of a *cluster*: each of them has a part of its own, and can slow the others down.
 
-use crate::calls::Family;
-use crate::store::{Any, Resource, SpanKind, SpanStore, StoredSpan, Sym};
+use causet_traces::calls::Family;
+use causet_traces::store::{Any, Resource, SpanKind, SpanStore, StoredSpan, Sym};
 use serde::{Deserialize, Serialize};
 use std::collections::{BTreeMap, BTreeSet};
 

@@ -1,7 +1,7 @@
 //! What the paths of HTTP requests say about who was called.
 
-use crate::calls::RequestKinds;
-use crate::store::{SpanKind, StoredSpan};
+use causet_traces::calls::RequestKinds;
+use causet_traces::store::{SpanKind, StoredSpan};
 
 fn segments(path: &str) -> impl DoubleEndedIterator<Item = &str> {
     path.split(['/']).filter(|segment| !segment.is_empty())

@@ -4,8 +4,8 @@
 //! systems record all that a process does in a single trace.
 
 use super::Calls;
-use crate::statistics::mixed;
-use crate::store::StoredSpan;
+use causet_report::statistics::mixed;
+use causet_traces::store::StoredSpan;
 use serde::{Deserialize, Serialize};
 
 /// What the spans of a request have in common.

@@ -2,8 +2,8 @@
 
 use super::Calls;
 use super::parties::Party;
-use crate::calls::Operation;
-use crate::store::{SpanKind, StoredSpan, Sym};
+use causet_traces::calls::Operation;
+use causet_traces::store::{SpanKind, StoredSpan, Sym};
 use foldhash::HashMap;
 use serde::{Deserialize, Serialize};
 use std::collections::BTreeMap;

@@ -2,7 +2,6 @@
 
 use super::division::Timeline;
 use super::{Census, Moments};
-use crate::calls::Operation;
 use crate::change::RESOLUTION_MS;
 use crate::root_cause::add_all;
 use crate::root_cause::draw::Thinning;
@@ -10,8 +9,9 @@ use crate::root_cause::measures::point::Point;
 use crate::root_cause::measures::timing::{Gauge, Place};
 use crate::root_cause::significance::MIN_REQUESTS;
 use crate::root_cause::steps::{Actor, Note, Slots};
-use crate::store::Sym;
 use causet_checkers::order::Sort;
+use causet_traces::calls::Operation;
+use causet_traces::store::Sym;
 use serde::{Deserialize, Serialize};
 use std::collections::BTreeMap;
 

@@ -5,7 +5,7 @@ use super::division::{ByKind, Period, Timeline, is_slow};
 use crate::root_cause::add_all;
 use crate::root_cause::draw::{Drawn, Thinning};
 use crate::root_cause::steps::Root;
-use crate::statistics::{grouped, weighted_quantile};
+use causet_report::statistics::{grouped, weighted_quantile};
 use serde::{Deserialize, Serialize};
 use std::collections::BTreeMap;
 

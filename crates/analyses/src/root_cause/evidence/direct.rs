@@ -3,9 +3,9 @@
 //! The network then counts as self time of the caller, and a refused connection as its own failure. Only the other callers
 //! of the same service can tell whose fault it is.
 
-use crate::calls::Operation;
 use crate::root_cause::measures::timing::Place;
 use crate::root_cause::traffic::Traffic;
+use causet_traces::calls::Operation;
 use std::collections::{BTreeMap, BTreeSet};
 
 /// The calling operation and the callee.

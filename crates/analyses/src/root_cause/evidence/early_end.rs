@@ -5,7 +5,6 @@
 
 use super::repertoire::Repertoires;
 use super::{direct, failures};
-use crate::calls::Operation;
 use crate::change;
 use crate::root_cause::clue::{Change, Clue, SYMPTOM, Scope, weight_of_rise};
 use crate::root_cause::contrast::{Baseline, Contrast};
@@ -15,6 +14,7 @@ use crate::root_cause::measures::timing::Place;
 use crate::root_cause::rules::Rule;
 use crate::root_cause::share::Share;
 use crate::root_cause::significance::{MIN_REQUESTS, discoveries};
+use causet_traces::calls::Operation;
 use std::collections::BTreeSet;
 
 /// It matters if at least this share of the runs stops early.

@@ -1,6 +1,5 @@
 //! Errors that begin somewhere more often than they should: in an operation, in a service, or on an instance.
 
-use crate::calls::Operation;
 use crate::change::{CHANCE, MEDIUM_SLOWDOWN, MIN_RISE};
 use crate::root_cause::clue::{Change, Clue, Scope, weight_of_rise};
 use crate::root_cause::contrast::{Baseline, Contrast};
@@ -8,6 +7,7 @@ use crate::root_cause::measures::error_origin::Failing;
 use crate::root_cause::rules::Rule;
 use crate::root_cause::share::Share;
 use crate::root_cause::significance::{Test, discoveries};
+use causet_traces::calls::Operation;
 use std::collections::BTreeMap;
 
 /// Such errors weigh at least as much as a slowdown by a third.

@@ -8,7 +8,7 @@ use crate::root_cause::samples::Samples;
 use crate::root_cause::shift::Shift;
 use crate::root_cause::significance::discoveries;
 use crate::root_cause::traffic::Traffic;
-use crate::statistics::{quantile, sorted};
+use causet_report::statistics::{quantile, sorted};
 
 /// Systems are commonly sized for twice their usual load.
 const FACTOR: f64 = 2.0;

@@ -4,7 +4,6 @@
 //! No single call is slower than before, so that the times of `timing` show nothing.
 
 use super::repertoire::{Repertoire, Repertoires};
-use crate::calls::Operation;
 use crate::root_cause::clue::{Change, Clue};
 use crate::root_cause::contrast::Contrast;
 use crate::root_cause::measures::point::Point;
@@ -12,6 +11,7 @@ use crate::root_cause::measures::runs::{Overlap, Runs};
 use crate::root_cause::shift::Shift;
 use crate::root_cause::significance::{MIN_REQUESTS, discoveries};
 use crate::root_cause::traffic::Traffic;
+use causet_traces::calls::Operation;
 use std::collections::BTreeSet;
 
 /// Numbers of calls vary with the data, such as the items in a cart, but their mean rarely doubles.

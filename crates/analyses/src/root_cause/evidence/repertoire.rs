@@ -1,9 +1,9 @@
 //! Which calls each operation makes, and how many of them each time that it runs.
 
-use crate::calls::Operation;
 use crate::root_cause::measures::point::{Point, Role};
 use crate::root_cause::share::Share;
 use crate::root_cause::traffic::Traffic;
+use causet_traces::calls::Operation;
 use std::collections::BTreeMap;
 
 /// The calls of one operation, normally and now.

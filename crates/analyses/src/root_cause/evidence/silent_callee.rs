@@ -4,10 +4,10 @@
 //! exported its span. The traces can't tell which, so a report names both.
 
 use super::repertoire::{Repertoire, repertoires};
-use crate::calls::Operation;
 use crate::root_cause::contrast::Contrast;
 use crate::root_cause::measures::timing::Place;
 use crate::root_cause::significance::MIN_REQUESTS;
+use causet_traces::calls::Operation;
 
 #[derive(Clone, Copy)]
 pub(crate) struct SilentCallee<'a> {

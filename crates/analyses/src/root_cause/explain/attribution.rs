@@ -16,7 +16,6 @@ use super::holders::{self, Holder, Wait};
 use super::quotes::prevailing;
 use super::sightings::Sightings;
 use crate::change::severity_of_failures;
-use crate::outcome::Severity;
 use crate::root_cause::calls::parties::Column;
 use crate::root_cause::calls::{Calls, paths};
 use crate::root_cause::cause::{BlameShift, Scarce};
@@ -27,8 +26,9 @@ use crate::root_cause::rules::Rule;
 use crate::root_cause::scope::Separator;
 use crate::root_cause::significance::MIN_REQUESTS;
 use crate::root_cause::suspect::Suspect;
-use crate::statistics::grouped;
-use crate::store::{SpanKind, StoredSpan};
+use causet_report::outcome::Severity;
+use causet_report::statistics::grouped;
+use causet_traces::store::{SpanKind, StoredSpan};
 
 /// If more calls get 404, data is missing.
 const MAX_UNKNOWN_SHARE: f64 = 0.25;

@@ -11,8 +11,8 @@ use crate::root_cause::clue::Change;
 use crate::root_cause::samples::ascending;
 use crate::root_cause::share::Share;
 use crate::root_cause::significance::MIN_REQUESTS;
-use crate::statistics::{nearest_rank, quantiles};
-use crate::store::StoredSpan;
+use causet_report::statistics::{nearest_rank, quantiles};
+use causet_traces::store::StoredSpan;
 
 /// A change is over if so many spans would show it no longer only with this chance.
 const CHANCE: f64 = 0.001;

@@ -4,16 +4,16 @@ use super::attribution::Inquiry;
 use super::course::Course;
 use super::sightings::Sightings;
 use super::{incident, load, quotes};
-use crate::calls::Attempt;
-use crate::causal::before::SpanTimes;
 use crate::root_cause::calls::parties::Column;
 use crate::root_cause::calls::{Calls, paths};
 use crate::root_cause::cause::{Cause, Remark, Story, Trend};
 use crate::root_cause::clue::Change;
 use crate::root_cause::measures::timing::Place;
 use crate::root_cause::scope::Separator;
-use crate::statistics::{quantile, sorted};
-use crate::store::StoredSpan;
+use causet_report::statistics::{quantile, sorted};
+use causet_traces::calls::Attempt;
+use causet_traces::causal::before::SpanTimes;
+use causet_traces::store::StoredSpan;
 
 /// Shorter times between two attempts are not worth a mention.
 const NOTABLE_RETRY_NS: u64 = 50_000_000;

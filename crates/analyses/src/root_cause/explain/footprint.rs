@@ -1,12 +1,12 @@
 //! The periods in which a cause showed, and the requests or jobs that it harmed in each.
 
 use super::sightings::{Sighting, Sightings};
-use crate::outcome::{Footprint, HarmEffect, HarmUnit, Incident, IncidentHarm};
 use crate::root_cause::calls::Calls;
 use crate::root_cause::cause::Cause;
 use crate::root_cause::segmentation::Segmenter;
 use crate::root_cause::significance::MIN_REQUESTS;
-use crate::store::{SpanKind, StoredSpan, Sym};
+use causet_report::outcome::{Footprint, HarmEffect, HarmUnit, Incident, IncidentHarm};
+use causet_traces::store::{SpanKind, StoredSpan, Sym};
 use std::collections::{BTreeMap, BTreeSet};
 use std::ops::Range;
 

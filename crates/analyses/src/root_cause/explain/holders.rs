@@ -9,8 +9,8 @@ use crate::change::{CRITICAL_SLOWDOWN, Slowdown};
 use crate::root_cause::calls::Calls;
 use crate::root_cause::cause::{BlameShift, Scarce};
 use crate::root_cause::contrast::Contrast;
-use crate::statistics::{covered, grouped};
-use crate::store::{SpanKind, StoredSpan};
+use causet_report::statistics::{covered, grouped};
+use causet_traces::store::{SpanKind, StoredSpan};
 
 /// So many waits are looked at, since each is held against all blocked calls.
 const MAX_WAITS: usize = 100;

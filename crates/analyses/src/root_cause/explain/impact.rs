@@ -3,17 +3,17 @@
 //! A slow trace counts if it spends at least half of its extra time at the suspect.
 
 use super::sightings::{Sightings, is_operation};
-use crate::calls::Because;
-use crate::latency::critical_path;
-use crate::outcome::Impact;
 use crate::root_cause::calls::Calls;
 use crate::root_cause::cause::Cause;
 use crate::root_cause::clue::{Change, Clue};
 use crate::root_cause::measures::timing::{self, Place};
 use crate::root_cause::significance::MIN_REQUESTS;
 use crate::root_cause::traffic::Traffic;
-use crate::store::{StoredSpan, Sym};
 use causet_checkers::order::Sort;
+use causet_report::outcome::Impact;
+use causet_traces::calls::Because;
+use causet_traces::latency::critical_path;
+use causet_traces::store::{StoredSpan, Sym};
 use std::collections::BTreeMap;
 
 /// Completes a suspect. `bad` are the traces of the incident that are slow or failed.

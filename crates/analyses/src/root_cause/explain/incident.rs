@@ -3,7 +3,6 @@
 use super::course::Course;
 use super::sightings::Sightings;
 use crate::change::{MEDIUM_SLOWDOWN, severity_of_failures};
-use crate::outcome::Severity;
 use crate::root_cause::calls::Calls;
 use crate::root_cause::cause::{Cause, Passing, Remark, Story, Trend};
 use crate::root_cause::clue::{Change, Clue};
@@ -11,6 +10,7 @@ use crate::root_cause::contrast::{Baseline, Contrast};
 use crate::root_cause::measures::timing::Place;
 use crate::root_cause::rules::Rule;
 use crate::root_cause::segmentation::MIN_INCIDENT_NS;
+use causet_report::outcome::Severity;
 
 /// A slowdown that is over after this time is brief.
 const BRIEF_NS: u64 = 30_000_000_000;

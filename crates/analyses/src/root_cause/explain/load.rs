@@ -5,9 +5,9 @@ use crate::change::CHANCE;
 use crate::root_cause::calls::Calls;
 use crate::root_cause::cause::Remark;
 use crate::root_cause::significance::MIN_REQUESTS;
-use crate::statistics::chance_of_rise;
-use crate::store::{Any, SpanKind, StoredSpan, Sym};
 use causet_report::outcome::Quotation;
+use causet_report::statistics::chance_of_rise;
+use causet_traces::store::{Any, SpanKind, StoredSpan, Sym};
 use std::collections::{BTreeMap, BTreeSet};
 
 /// Maximum number of traces that are read.

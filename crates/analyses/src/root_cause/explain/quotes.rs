@@ -1,12 +1,12 @@
 //! What the spans of a cause say in their own words: the inner span, the error, an event.
 
-use crate::calls::raised_at;
-use crate::calls::waiting::own_time;
 use crate::root_cause::calls::Calls;
 use crate::root_cause::cause::Remark;
-use crate::statistics::collected;
-use crate::store::{Any, Event, SpanKind, SpanStore, StoredSpan};
+use causet_report::stacks::raised_at;
+use causet_report::statistics::collected;
+use causet_traces::calls::waiting::own_time;
 use causet_traces::private::omitting;
+use causet_traces::store::{Any, Event, SpanKind, SpanStore, StoredSpan};
 use std::collections::BTreeMap;
 
 /// Maximum length of a quoted text, in characters.

@@ -1,6 +1,5 @@
 //! The spans that a clue is about, and which of them show its change.
 
-use crate::calls::Operation;
 use crate::root_cause::calls::Calls;
 use crate::root_cause::calls::parties::{Column, Party};
 use crate::root_cause::calls::request::Request;
@@ -10,9 +9,10 @@ use crate::root_cause::measures::reach;
 use crate::root_cause::measures::timing::{self, Place};
 use crate::root_cause::scope::{self, Case, Separator};
 use crate::root_cause::shift::Shift;
-use crate::store::{Any, StoredSpan, Sym};
 use causet_checkers::order::Sort;
+use causet_traces::calls::Operation;
 use causet_traces::semconv;
+use causet_traces::store::{Any, StoredSpan, Sym};
 use foldhash::HashSet;
 
 /// Maximum number of spans whose texts are read.

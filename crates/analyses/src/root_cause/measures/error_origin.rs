@@ -3,14 +3,14 @@
 //! If a call fails without a response, such as a refused connection, the error belongs to the called service. That
 //! service is known from the attributes of the client span, or from other calls of the same operation.
 
-use crate::calls::{Departure, remote_address};
 use crate::root_cause::add_all;
 use crate::root_cause::calls::parties::Party;
 use crate::root_cause::calls::request::Seen;
 use crate::root_cause::calls::{Calls, Step};
 use crate::root_cause::share::Share;
 use crate::root_cause::significance::MIN_REQUESTS;
-use crate::store::Sym;
+use causet_traces::calls::{Departure, remote_address};
+use causet_traces::store::Sym;
 use serde::{Deserialize, Serialize};
 use std::collections::BTreeMap;
 use std::net::Ipv4Addr;

@@ -1,7 +1,7 @@
 //! The points that a visit can reach: its calls, and their roles.
 
-use crate::calls::Operation;
-use crate::store::SpanKind;
+use causet_traces::calls::Operation;
+use causet_traces::store::SpanKind;
 use serde::{Deserialize, Serialize};
 
 /// A point in an operation: after a certain call, or before the first one.

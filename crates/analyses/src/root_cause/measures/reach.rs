@@ -1,10 +1,10 @@
 //! Which points a visit reaches, and after which it ends.
 
 use super::point::{Point, Role};
-use crate::calls::Operation;
 use crate::root_cause::calls::{Calls, Few, Step};
 use crate::root_cause::share::Share;
-use crate::store::{StoredSpan, Sym};
+use causet_traces::calls::Operation;
+use causet_traces::store::{StoredSpan, Sym};
 use serde::{Deserialize, Serialize};
 use std::collections::BTreeMap;
 use std::hash::{Hash, Hasher};

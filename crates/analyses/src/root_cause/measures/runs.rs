@@ -1,11 +1,11 @@
 //! How many calls a visit makes, and whether they overlap.
 
-use crate::calls::waiting::JITTER_OF_SIBLING;
 use crate::root_cause::calls::{Few, Step};
+use causet_traces::calls::waiting::JITTER_OF_SIBLING;
 
 use crate::root_cause::samples::Samples;
 use crate::root_cause::share::Share;
-use crate::statistics::{at_once, covered};
+use causet_report::statistics::{at_once, covered};
 use serde::{Deserialize, Serialize};
 
 /// The spans of an operation.

@@ -8,7 +8,7 @@
 use crate::root_cause::add_all;
 use crate::root_cause::calls::{Calls, Step};
 use crate::root_cause::samples::Samples;
-use crate::store::{SpanKind, StoredSpan, Sym};
+use causet_traces::store::{SpanKind, StoredSpan, Sym};
 use serde::{Deserialize, Serialize};
 use std::collections::BTreeMap;
 

@@ -2,10 +2,10 @@
 
 use super::walk::Reduction;
 use super::{Actor, Note, Root, Steps, Trace};
-use crate::calls::in_chunks;
 use crate::root_cause::calls::Calls;
-use crate::statistics::sorted;
-use crate::store::{StoredSpan, Sym};
+use causet_report::statistics::sorted;
+use causet_traces::calls::in_chunks;
+use causet_traces::store::{StoredSpan, Sym};
 use foldhash::fast::RandomState;
 use indexmap::IndexSet;
 use std::cell::RefCell;

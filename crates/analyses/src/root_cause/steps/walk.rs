@@ -4,14 +4,14 @@
 //! first of them, and the others only add their times.
 
 use super::{Actor, Note};
-use crate::calls::Because;
 use crate::root_cause::calls::{Calls, Step};
 use crate::root_cause::facts::FactTable;
 use crate::root_cause::measures::error_origin::Failure;
 use crate::root_cause::measures::reach::{self, Arrival};
 use crate::root_cause::measures::runs::Succession;
 use crate::root_cause::measures::timing::{self, Gauge, Place};
-use crate::store::{SpanKind, Sym};
+use causet_traces::calls::Because;
+use causet_traces::store::{SpanKind, Sym};
 use foldhash::HashMap;
 use foldhash::fast::RandomState;
 use indexmap::IndexSet;

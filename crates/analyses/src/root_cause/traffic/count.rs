@@ -13,8 +13,6 @@
 
 use super::Traffic;
 use super::sums::{NoteTotal, Sums};
-use crate::calls::Operation;
-use crate::outcome::TimeWindow;
 use crate::root_cause::calls::Few;
 use crate::root_cause::calls::parties::Party;
 use crate::root_cause::calls::request::Seen;
@@ -24,7 +22,9 @@ use crate::root_cause::measures::timing::{Part, Place, Times};
 use crate::root_cause::samples::Samples;
 use crate::root_cause::share::Share;
 use crate::root_cause::steps::{Actor, Note, Slots, Steps};
-use crate::store::Sym;
+use causet_report::outcome::TimeWindow;
+use causet_traces::calls::Operation;
+use causet_traces::store::Sym;
 use foldhash::fast::RandomState;
 use indexmap::IndexMap;
 use rayon::prelude::*;

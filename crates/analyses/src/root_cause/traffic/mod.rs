@@ -18,9 +18,9 @@ use super::odds::Evening;
 use super::samples::{Observation, Samples};
 use super::share::Share;
 use super::steps::Steps;
-use crate::calls::{Family, Operation};
-use crate::outcome::TimeWindow;
-use crate::store::SpanStore;
+use causet_report::outcome::TimeWindow;
+use causet_traces::calls::{Family, Operation};
+use causet_traces::store::SpanStore;
 use serde::{Deserialize, Serialize};
 use std::collections::{BTreeMap, BTreeSet};
 

@@ -3,13 +3,13 @@
 use super::event::text;
 use super::timeline::{FlowStep, Item, ItemKind, Nesting, Timeline, Track};
 use crate::Reading;
-use crate::statistics::fnv1a;
 use crate::text::names::{field, fields};
 use crate::traces::records::Draft;
 use crate::traces::records::known::KnownSpan;
 use crate::traces::records::span::SpanRecords;
 use causet_checkers::history::Value;
 use causet_checkers::order::Sort;
+use causet_report::statistics::fnv1a;
 use foldhash::HashMap;
 
 /// Where a timeline begins if it has a time of 0 or less, which would be unknown in a span.

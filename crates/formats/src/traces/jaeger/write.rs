@@ -3,9 +3,9 @@
 //! Fields that Jaeger does not have become tags, with the names used by OpenTelemetry's Jaeger exporters.
 
 use super::{DROPPED, KINDS, REFERENCE_TYPE, STATUS_CODES, WARNINGS};
-use crate::store::{Any, Resource, Rows, SpanStore, StoredSpan, Sym};
 use crate::traces::otlp::json_write::{Plain, non_finite, span_hex, trace_hex};
 use base64::Engine;
+use causet_traces::store::{Any, Resource, Rows, SpanStore, StoredSpan, Sym};
 use serde_json::{Value, json};
 use std::io::{self, Write};
 

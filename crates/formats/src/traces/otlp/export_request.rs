@@ -8,8 +8,8 @@ use super::json_store::StoreVisitor;
 use super::json_walk::{self, Group, Item, MalformedAt, Visitor};
 use super::{proto, proto_fields};
 use crate::Reading;
-use crate::store::SpanStore;
 use crate::syntax::json_cursor::JsonCursor;
+use causet_traces::store::SpanStore;
 
 pub use super::json_walk::Signal;
 

@@ -10,10 +10,10 @@
 
 use super::proto::{self, cut};
 use super::{json, proto_fields, segment};
-use crate::store::{PositionUnit, ReadPosition};
 use crate::stream::in_order;
 use crate::stream::window::Window;
 use crate::{Reading, Source};
+use causet_traces::store::{PositionUnit, ReadPosition};
 use memchr::memmem;
 use std::io::{self, Read};
 use std::ops::Range;

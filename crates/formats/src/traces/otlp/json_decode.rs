@@ -3,10 +3,10 @@
 //! The readers of other trace formats convert their spans to these messages.
 
 use crate::Reading;
-use crate::store::{PositionUnit, ReadPosition};
 use crate::syntax::json::{Decode, Decoded};
 use crate::syntax::json::{KeyValue, List, Scalar, Text, message};
 use crate::traces::streamed_input::Input;
+use causet_traces::store::{PositionUnit, ReadPosition};
 use serde::de::Error as _;
 use std::fmt;
 

@@ -5,10 +5,12 @@
 
 use super::json_sink::{span_id, trace_id};
 use crate::Reading;
-use crate::store::{Any, NewEvent, NewLink, NewSpan, Packed, Part, PositionUnit, Progress, ReadPosition, Rows, Sym};
 use crate::syntax::json_cursor::{JsonCursor, object};
 use crate::traces::scalars::base64;
 use crate::traces::scalars::is_none;
+use causet_traces::store::{
+    Any, NewEvent, NewLink, NewSpan, Packed, Part, PositionUnit, Progress, ReadPosition, Rows, Sym,
+};
 
 /// Maximum nesting depth of values; deeper ones are rare.
 const MAX_DEPTH: usize = 8;

@@ -7,16 +7,16 @@ use super::json_decode::{
     EntityRef, EventFields, LinkFields, OTLP_LISTS, Place, ResourceFields, ScopeFields, Sink, SpanFields,
 };
 use crate::Reading;
-use crate::store::{
-    Any, Attribute, NewEvent, NewLink, NewResource, NewScope, NewSpan, PositionUnit, ReadPosition, ResourceId, Rows,
-    ScopeId,
-};
 use crate::syntax::json::{AnyValue, KeyValue, ONCE, Scalar, Text};
 use crate::syntax::json_cursor::eight_hex_digits;
-use crate::trace_context::not_zero;
 use crate::traces::named_ids;
 use crate::traces::scalars::{base64, is_none};
 use causet_checkers::beginning;
+use causet_traces::store::{
+    Any, Attribute, NewEvent, NewLink, NewResource, NewScope, NewSpan, PositionUnit, ReadPosition, ResourceId, Rows,
+    ScopeId,
+};
+use causet_traces::trace_context::not_zero;
 use std::cell::Cell;
 
 const KINDS: &[&str] = &[
@@ -76,7 +76,7 @@ impl<'a> Sink<'a> {
     }
 
     /// Interns a text. Invalid UTF-8 (for example a character cut in half) is replaced and reported.
-    fn text(&mut self, text: &Text<'_>) -> crate::store::Sym {
+    fn text(&mut self, text: &Text<'_>) -> causet_traces::store::Sym {
         match std::str::from_utf8(&text.0) {
             Ok(text) => self.into.spans.string(text),
             Err(_) => {

@@ -3,8 +3,8 @@
 //! Each run of spans with the same resource becomes one document on its own line, so that the output can be streamed
 //! and each line is valid on its own. Default values are omitted, as usual in ProtoJSON.
 
-use crate::store::{Any, Event, Resource, Rows, Scope, SpanLink, SpanStore, StoredSpan, Sym};
 use base64::Engine;
+use causet_traces::store::{Any, Event, Resource, Rows, Scope, SpanLink, SpanStore, StoredSpan, Sym};
 use serde::ser::{Serialize, SerializeMap, Serializer};
 use std::io::{self, Write};
 

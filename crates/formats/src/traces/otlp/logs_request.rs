@@ -6,7 +6,7 @@ use super::export_request::{DECODED_VALUE_BYTES, SMALL_PART_BYTES, Signal, Wire,
 use super::json_decode::Place;
 use super::json_walk::{self, Group, Item, Owner, Visitor};
 use super::{logs, logs_json, proto_fields};
-use crate::store::SpanLog;
+use causet_traces::store::SpanLog;
 use opentelemetry_proto::tonic::logs::v1::LogRecord;
 use opentelemetry_proto::tonic::resource::v1::Resource;
 use prost::Message;

@@ -9,15 +9,15 @@
 
 use super::proto_fields::{scopes_field, walk};
 use super::{logs, proto_direct};
-use crate::store::{
+use crate::stream::blocks::{Block, Blocks};
+use crate::stream::in_order;
+use crate::{Reading, Source};
+use causet_checkers::shorten;
+use causet_traces::store::{
     Any, Attribute, NewEvent, NewLink, NewResource, NewScope, NewSpan, PositionUnit, ReadPosition, ResourceId, Rows,
     ScopeId, SpanStore, StoreBuilder, Sym,
 };
-use crate::stream::blocks::{Block, Blocks};
-use crate::stream::in_order;
-use crate::trace_context::not_zero;
-use crate::{Reading, Source};
-use causet_checkers::shorten;
+use causet_traces::trace_context::not_zero;
 use opentelemetry_proto::tonic::common::v1::{AnyValue, EntityRef, InstrumentationScope, KeyValue, any_value};
 use opentelemetry_proto::tonic::logs::v1::ResourceLogs;
 use opentelemetry_proto::tonic::metrics::v1::ResourceMetrics;

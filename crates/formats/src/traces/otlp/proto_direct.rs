@@ -3,7 +3,7 @@
 //! A span that is damaged or unusual (unknown or repeated fields, invalid ids, text that is not UTF-8, deep values) is
 //! left to prost; a test compares both on random and damaged messages.
 
-use crate::store::{
+use causet_traces::store::{
     Any, NewEvent, NewLink, NewSpan, Packed, Part, PositionUnit, Progress, ReadPosition, Rows, StoreBuilder, Sym,
 };
 use prost::encoding::decode_varint;

@@ -3,7 +3,7 @@
 //! Concatenated protobuf messages merge their repeated fields. Writing one `TracesData` per run of spans with the same
 //! resource therefore yields a single valid message without buffering all of it.
 
-use crate::store::{Any, Rows, SpanStore, StoredSpan};
+use causet_traces::store::{Any, Rows, SpanStore, StoredSpan};
 use opentelemetry_proto::tonic::common::v1::{
     AnyValue, ArrayValue, EntityRef, InstrumentationScope, KeyValue, KeyValueList, any_value,
 };
@@ -125,7 +125,7 @@ fn span(store: &SpanStore, span: StoredSpan<'_>) -> Span {
     }
 }
 
-fn span_event(store: &SpanStore, event: crate::store::Event) -> span::Event {
+fn span_event(store: &SpanStore, event: causet_traces::store::Event) -> span::Event {
     span::Event {
         time_unix_nano: event.time,
         name: store.text(event.name).to_owned(),
@@ -134,7 +134,7 @@ fn span_event(store: &SpanStore, event: crate::store::Event) -> span::Event {
     }
 }
 
-fn span_link(store: &SpanStore, link: crate::store::SpanLink) -> span::Link {
+fn span_link(store: &SpanStore, link: causet_traces::store::SpanLink) -> span::Link {
     span::Link {
         trace_id: link.trace_id.to_be_bytes().to_vec(),
         span_id: link.span_id.to_be_bytes().to_vec(),

@@ -2,8 +2,8 @@
 //!
 //! Only the values that differ from those of the last span with the same name are parsed. `rows.rs` decodes any other form.
 
-use crate::store::{Any, Part, Rows, StoreBuilder, Sym};
 use crate::syntax::json_cursor::JsonCursor;
+use causet_traces::store::{Any, Part, Rows, StoreBuilder, Sym};
 
 /// The attributes of a span with this name and kind.
 pub(super) fn decode(text: &[u8], name: (Sym, i32), store: &mut StoreBuilder) -> Option<Rows> {

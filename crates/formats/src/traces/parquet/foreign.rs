@@ -3,7 +3,6 @@
 use super::rows::{note_renaming, take};
 use super::{COLUMNS, Cells};
 use crate::histories::{Assembly, is_operation};
-use crate::store::frames::{Column, ColumnTable};
 use crate::stream::at::At;
 use crate::syntax::parquet_rows;
 use crate::syntax::records::SAMPLE;
@@ -14,6 +13,7 @@ use crate::traces::records::is_mapped_span;
 use crate::traces::records::span::{Place, SpanRecords};
 use crate::{Reading, Source, json_text};
 use causet_checkers::history::Value;
+use causet_traces::store::frames::{Column, ColumnTable};
 use std::borrow::Cow;
 
 /// Reads a file by its footer.

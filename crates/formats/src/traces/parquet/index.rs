@@ -12,9 +12,9 @@
 use super::parity::{self, BLOCK, Trailer, VerifiedFile};
 use super::piece::Piece;
 use super::{MAX_GROUP_ROWS, VERSION, empty_table, markers, unless_damaged};
-use crate::statistics::{mixed, sorted};
-use crate::store::frames::PagedColumn;
-use crate::store::{OUTLINE_RULES, SpanStore, Synopsis, trace_key};
+use causet_report::statistics::{mixed, sorted};
+use causet_traces::store::frames::PagedColumn;
+use causet_traces::store::{OUTLINE_RULES, SpanStore, Synopsis, trace_key};
 use foldhash::HashMap;
 use rayon::prelude::*;
 use serde::{Deserialize, Serialize};

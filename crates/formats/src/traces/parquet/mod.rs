@@ -31,10 +31,10 @@ pub use sweep::{Sweep, TraceBatch};
 
 use super::otlp::json_write::{Events, KeyValues, Links, Plain, span_hex, trace_hex};
 use super::otlp::segment::{Stamp, too_new};
-use crate::store::frames::{Column, ColumnTable, PagedColumn, guarded, has_columns, write_parquet};
-use crate::store::{Any, ResourceId, Rows, ScopeId, SpanStore, StoredSpan, Sym};
 use crate::stream::in_order;
 use crate::{Format, Layout, Reading, Source, Writes};
+use causet_traces::store::frames::{Column, ColumnTable, PagedColumn, guarded, has_columns, write_parquet};
+use causet_traces::store::{Any, ResourceId, Rows, ScopeId, SpanStore, StoredSpan, Sym};
 use foldhash::HashMap;
 use parity::Verified;
 use piece::Piece;

@@ -1,6 +1,6 @@
 //! Some rows of a table with our columns, in which cells that repeat a text share it.
 
-use crate::store::frames::{Column, ColumnTable, PagedColumn};
+use causet_traces::store::frames::{Column, ColumnTable, PagedColumn};
 
 /// A column of texts, in which a missing one is empty. Rows with the same code have the same text.
 #[derive(Default)]

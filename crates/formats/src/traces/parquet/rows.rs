@@ -2,14 +2,14 @@
 
 use super::empty_table;
 use super::piece::{Piece, Texts};
-use crate::store::frames::{ColumnTable, read_parquet};
-use crate::store::{NewSpan, ResourceId, ScopeId, Sym};
 use crate::syntax::json::{AnyValue, At, Decode, KeyValue, List, Scalar, Seed, Text};
 use crate::traces::otlp::json_decode::{ResourceFields, ScopeFields, Sink, SpanFields, StatusFields};
 use crate::traces::otlp::json_direct::events_and_links;
 use crate::traces::otlp::json_sink::{span_id, trace_id};
 use crate::traces::scalars::is_none;
 use crate::{Reading, Source};
+use causet_traces::store::frames::{ColumnTable, read_parquet};
+use causet_traces::store::{NewSpan, ResourceId, ScopeId, Sym};
 use foldhash::{HashMap, HashMapExt};
 use serde::de::{Deserialize, DeserializeSeed, Deserializer, MapAccess, SeqAccess, Visitor};
 use std::borrow::Cow;

@@ -9,7 +9,7 @@ use super::rows;
 use super::selective::wanted_rows;
 use crate::Reading;
 use crate::options::spans::WantedTraces;
-use crate::store::SpanStore;
+use causet_traces::store::SpanStore;
 use foldhash::HashMap;
 use std::collections::BTreeMap;
 use std::ops::Range;

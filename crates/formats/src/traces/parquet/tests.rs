@@ -16,10 +16,10 @@ fn nothing_is_lost_on_the_way_through() {
 
 #[test]
 fn the_deepest_value_of_protobuf_is_kept() {
-    let mut builder = crate::store::StoreBuilder::new();
+    let mut builder = causet_traces::store::StoreBuilder::new();
     let value = (0..49).fold(Any::Int(1), |value, _| Any::List(builder.rows(&[(Sym::EMPTY, value)])));
     let attributes = builder.rows(&[(Sym::EMPTY, value)]);
-    builder.span(crate::store::NewSpan { trace_id: 1, id: 1, attributes, ..Default::default() });
+    builder.span(causet_traces::store::NewSpan { trace_id: 1, id: 1, attributes, ..Default::default() });
     let store = read("otlp-proto", write("otlp-proto", &builder.finish())).spans.finish();
     assert_eq!((store.len(), json(&read("parquet", write("parquet", &store)).spans.finish())), (1, json(&store)));
 }
@@ -27,10 +27,10 @@ fn the_deepest_value_of_protobuf_is_kept() {
 /// The reader limits how much text a row group repeats.
 #[test]
 fn a_large_resource_ends_a_row_group_early() {
-    let mut builder = crate::store::StoreBuilder::new();
+    let mut builder = causet_traces::store::StoreBuilder::new();
     let schema_url = builder.string(&"x".repeat(1 << 20));
-    let resource = builder.resource(crate::store::NewResource { schema_url, ..Default::default() });
-    (1..=200).for_each(|id| builder.span(crate::store::NewSpan { trace_id: 1, id, ..Default::default() }));
+    let resource = builder.resource(causet_traces::store::NewResource { schema_url, ..Default::default() });
+    (1..=200).for_each(|id| builder.span(causet_traces::store::NewSpan { trace_id: 1, id, ..Default::default() }));
     builder.set_resource(0..200, resource);
     let store = builder.finish();
     assert_eq!(groups(&store, &OwnerTexts::of(&store), MIN_GROUP_ROWS), [0..129, 129..200]);
@@ -53,8 +53,8 @@ fn a_bit_flip_anywhere_costs_nothing() {
 }
 
 fn numbered(spans: u64) -> SpanStore {
-    let mut builder = crate::store::StoreBuilder::new();
-    (1..=spans).for_each(|id| builder.span(crate::store::NewSpan { trace_id: 1, id, ..Default::default() }));
+    let mut builder = causet_traces::store::StoreBuilder::new();
+    (1..=spans).for_each(|id| builder.span(causet_traces::store::NewSpan { trace_id: 1, id, ..Default::default() }));
     builder.finish()
 }
 

@@ -4,10 +4,10 @@
 use super::Draft;
 use super::roles::SCHEMA_STATUS;
 use super::vendors::draft;
-use crate::calls::undecided::CONTRADICTION_KEY;
-use crate::store::{SpanKind, StoreBuilder, StoredSpan};
 use crate::text::names::{field, fields};
 use causet_checkers::history::Value;
+use causet_traces::calls::undecided::CONTRADICTION_KEY;
+use causet_traces::store::{SpanKind, StoreBuilder, StoredSpan};
 use foldhash::HashMap;
 
 fn is_zipkin(record: &Value) -> bool {

@@ -117,7 +117,7 @@ impl SpanMapping {
         let has =
             |path: &&String| names.iter().any(|name| path.split('.').chain([&***path]).any(|it| same_name(name, it)));
         let missing = self.paths().find(|path| !has(path)).filter(|_| self.paths().any(|path| has(&path)))?;
-        let similar = crate::registry::suggest(missing, names.iter().map(String::as_str));
+        let similar = causet_checkers::suggest(missing, names.iter().map(String::as_str));
         Some(format!("[spans] names the field `{missing}`, which is missing{similar}"))
     }
 

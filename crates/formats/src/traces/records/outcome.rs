@@ -5,12 +5,12 @@
 
 use super::mapping::Declared;
 use super::values::{is_missing, is_raised, truth};
-use crate::calls::undecided::{CONTRADICTION_KEY, STATED_UNIT_KEY, UNDECIDED_KEY, UNREAD_KEY, is_outcome_key};
-use crate::calls::{grpc_code_named, is_grpc_server_error};
 use crate::text::names::{plain_name, words_of};
 use crate::text::times::magnitude;
 use causet_checkers::beginning;
 use causet_checkers::history::Value;
+use causet_traces::calls::undecided::{CONTRADICTION_KEY, STATED_UNIT_KEY, UNDECIDED_KEY, UNREAD_KEY, is_outcome_key};
+use causet_traces::calls::{grpc_code_named, is_grpc_server_error};
 
 const HTTP: &str = "http.response.status_code";
 const GRPC: &str = "rpc.grpc.status_code";

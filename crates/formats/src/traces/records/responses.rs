@@ -13,10 +13,10 @@ use crate::stream::hits::HitsPage;
 use crate::stream::source::PageShape;
 use crate::syntax::records::unwrapped;
 use crate::text::names::{field, fields, leaves};
-use crate::units::counted;
 use crate::{Reading, Source, json_text, json_value};
 use causet_checkers::beginning;
 use causet_checkers::history::Value;
+use causet_report::units::counted;
 use std::collections::BTreeSet;
 
 /// Responses have their spans within so many lists and maps.

@@ -9,10 +9,7 @@ use super::roles::{Found, REPLACED, Role, has_usual_fields, is_text, is_time, ro
 use super::timing::{DurationCheck, moment};
 use super::values::{attribute_pairs, attributes, id, is_raised, items, parsed, text_of, trace_id};
 use super::vendors;
-use crate::calls::undecided::CONTRADICTION_KEY;
-use crate::conditions::is_similar;
 use crate::options::spans::SpanMapping;
-use crate::store::SpanKind;
 use crate::stream::at::At;
 use crate::syntax::cell::Cell;
 use crate::syntax::json::{KeyValue, List, Scalar, Text};
@@ -26,6 +23,9 @@ use crate::traces::otlp::json_decode::{EventFields, LinkFields, ResourceFields, 
 use crate::traces::scalars::text;
 use crate::{Reading, Source};
 use causet_checkers::history::Value;
+use causet_traces::calls::undecided::CONTRADICTION_KEY;
+use causet_traces::conditions::is_similar;
+use causet_traces::store::SpanKind;
 use std::collections::BTreeSet;
 use std::sync::Arc;
 
@@ -96,7 +96,7 @@ impl SpanRecords {
         let columns = &source.partition.complete(columns);
         let mapping = &source.options().spans;
         for path in mapping.paths().filter(|path| !has_outer_field(columns, path)) {
-            let similar = crate::registry::suggest(path, fields(columns).map(|(name, _)| name));
+            let similar = causet_checkers::suggest(path, fields(columns).map(|(name, _)| name));
             into.skipped.push("the header", format!("[spans] names the column `{path}`, which is missing{similar}"));
         }
         let others = fields(columns).map(|(name, _)| name).filter(|name| role_of(name).is_none());

@@ -3,10 +3,10 @@
 //! Fields that Zipkin does not have become tags, with the names used by OpenTelemetry's Zipkin exporters.
 
 use super::{DEBUG, LINK, LOCAL, REMOTE};
-use crate::store::{Any, Rows, SpanStore, StoredSpan, Sym};
 use crate::traces::jaeger::{DROPPED, KINDS, STATUS_CODES};
 use crate::traces::otlp::json_write::{Plain, non_finite, span_hex, trace_hex};
 use base64::Engine;
+use causet_traces::store::{Any, Rows, SpanStore, StoredSpan, Sym};
 use serde_json::{Map, Value, json};
 use std::io::{self, Write};
 use std::net::IpAddr;

@@ -4,13 +4,13 @@ use super::coverage::CasResponse;
 use super::session::{self, PendingRequest, Pool, Session};
 use crate::maelstrom::message::Message;
 use crate::maelstrom::requests::{self, RawResponse};
-use crate::node::host::HostInput;
-use crate::node::{
-    AnyNode, Bytes, ClientOperation, Cluster, Effect, Effects, Hand, NodeId, Response, Setup, Timer, Values,
-};
 use crate::runner::workloads::only_reads;
 use crate::runner::{CallError, lock};
 use causet_checkers::history::Value;
+use causet_systems::node::host::HostInput;
+use causet_systems::node::{
+    AnyNode, Bytes, ClientOperation, Cluster, Effect, Effects, Hand, NodeId, Response, Setup, Timer, Values,
+};
 use std::any::Any;
 use std::fmt;
 use std::sync::{Arc, Mutex};

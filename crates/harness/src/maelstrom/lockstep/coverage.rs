@@ -1,8 +1,8 @@
 //! Counts what the runs of a program have exercised. A search that found nothing is worth only as much as that.
 
 use super::reports::{Claim, NodeReport};
-use crate::node::{NodeId, NodeName};
 use causet_report::units::counted;
+use causet_systems::node::{NodeId, NodeName};
 use std::collections::{BTreeMap, BTreeSet};
 
 /// The response to a `cas`.

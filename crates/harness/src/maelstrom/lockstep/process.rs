@@ -6,8 +6,9 @@
 use super::protocol::{HostRequest, MAX_STEP_BYTES, Output};
 use crate::maelstrom::message::excerpt;
 use crate::maelstrom::step::{STEP_TIMEOUT, StepError};
-use crate::runner::{ChildProcess, lock};
+use crate::runner::lock;
 use causet_checkers::budget::Stop;
+use causet_platform::child::ChildProcess;
 use std::collections::VecDeque;
 use std::io::{self, BufRead, BufReader, PipeReader, Read, Write};
 use std::process::{ChildStdin, ChildStdout, Command, Stdio};

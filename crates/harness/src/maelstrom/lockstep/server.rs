@@ -4,17 +4,17 @@ use super::process::SteppedProcess;
 use super::protocol::{self, Delay, HostRequest, Output, Persist};
 use super::reports::{Claim, Integer, NodeReport, Reported};
 use super::session::{self, Pool, RecordedStep, Session, Transcript};
-use crate::formats::bodies;
 use crate::maelstrom::message::{Message, excerpt};
 use crate::maelstrom::network::ADMIN;
 use crate::maelstrom::requests::{self, RawResponse};
 use crate::maelstrom::step::StepError;
-use crate::node::host::HostInput;
-use crate::node::{
+use crate::runner::{CallError, lock, quote_log};
+use causet_formats::bodies;
+use causet_systems::node::host::HostInput;
+use causet_systems::node::{
     AnyNode, Barrier, Broken, Bytes, Cluster, Effect, Effects, Hand, MILLISECOND, NodeId, PANIC, PROTOCOL_ERROR, Role,
     Setup, SpanToken, Timer, Values, codec, recover,
 };
-use crate::runner::{CallError, lock, quote_log};
 use serde_json::json;
 use std::any::Any;
 use std::collections::BTreeMap;

@@ -2,12 +2,12 @@
 
 use super::coverage::ProgramCoverage;
 use super::process::SteppedProcess;
-use crate::formats::bodies;
 use crate::lock;
 use crate::maelstrom::NodeProgram;
 use crate::maelstrom::message::{Message, excerpt};
-use crate::node::{ClientOperation, NodeId, Values};
 use causet_checkers::budget::Stop;
+use causet_formats::bodies;
+use causet_systems::node::{ClientOperation, NodeId, Values};
 use std::collections::{BTreeMap, BTreeSet};
 use std::sync::atomic::AtomicBool;
 use std::sync::{Arc, Mutex};
@@ -91,7 +91,7 @@ impl Pool {
         invariant
     }
 
-    /// See [`crate::node::AnyNode::describe`].
+    /// See [`causet_systems::node::AnyNode::describe`].
     pub(super) fn describe(&self, frame: &[u8], whole: bool) -> (&'static str, String) {
         let name = decode(frame).and_then(|message| self.intern(message.kind()).ok());
         (name.unwrap_or("message"), if whole { String::from_utf8_lossy(frame).into_owned() } else { String::new() })

@@ -8,10 +8,10 @@ use super::server::{ANSWERED, ELECTED, STEP_DOWN, STORED, Server};
 use super::session::{Pool, Session};
 use super::workloads;
 use crate::maelstrom::NodeProgram;
-use crate::node::{ANY_ROLE, Allowed, AnyNode, AnyWatch, LINKS, Setup, System, SystemInfo, SystemOption};
-use crate::registry::Entry;
 use crate::runner::{self, lock};
 use causet_checkers::budget::Stop;
+use causet_report::registry::Entry;
+use causet_systems::node::{ANY_ROLE, Allowed, AnyNode, AnyWatch, LINKS, Setup, System, SystemInfo, SystemOption};
 use std::sync::atomic::Ordering;
 use std::sync::{Arc, Mutex};
 

@@ -1,8 +1,8 @@
 //! Maelstrom's workloads for the simulator, in which a workload has no state. Each value is written once.
 
-use crate::node::{ClientOperation, Draw, Performed, Promise, Response, SystemInfo, Workload};
-use crate::statistics::mixed;
 use causet_checkers::history::Value;
+use causet_report::statistics::mixed;
+use causet_systems::node::{ClientOperation, Draw, Performed, Promise, Response, SystemInfo, Workload};
 
 /// Values stand out from the terms and indexes in a message.
 const FIRST_VALUE: u64 = 1000;

@@ -1,9 +1,9 @@
 //! Transfers between accounts, and reads of all balances. Accounts begin at 0 and may be overdrawn, so they need no setup.
 
-use crate::node::{ClientOperation, Random};
 use crate::runner::CallError;
 use crate::runner::workloads::{Contention, OperationSource};
 use causet_checkers::history::Value;
+use causet_systems::node::{ClientOperation, Random};
 use std::collections::BTreeMap;
 
 /// Large enough that two lost updates seldom cancel out.

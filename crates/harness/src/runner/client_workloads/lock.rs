@@ -3,10 +3,10 @@
 //! The release follows from the acquisition, and is never drawn or replayed. So no schedule, however it was shrunk, makes a
 //! client release a lock that it does not hold, or hold one beyond its lease.
 
-use crate::node::{ClientOperation, Random};
 use crate::runner::CallError;
 use crate::runner::workloads::{FollowUp, OperationSource};
 use causet_checkers::history::Value;
+use causet_systems::node::{ClientOperation, Random};
 use std::time::Duration;
 
 /// By the remainder of the key. Short holds make races likely, and a long one lets a fault begin and end.

@@ -1,8 +1,8 @@
 //! A queue of distinct values, which each client empties in the end.
 
-use crate::node::{ClientOperation, Random};
 use crate::runner::{CallError, OperationSource};
 use causet_checkers::history::Value;
+use causet_systems::node::{ClientOperation, Random};
 
 /// More than half, so that a fault finds values in the queue.
 const ENQUEUE_SHARE: f64 = 0.55;

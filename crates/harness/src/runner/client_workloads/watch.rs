@@ -2,9 +2,9 @@
 //!
 //! The history has the `send` and `poll` of the model `kafka`, which allows gaps between offsets and a watcher that lags.
 
-use crate::node::{ClientOperation, Random};
 use crate::runner::{CallError, OperationSource};
 use causet_checkers::history::Value;
+use causet_systems::node::{ClientOperation, Random};
 use std::collections::BTreeMap;
 
 const KEY: &str = "log";

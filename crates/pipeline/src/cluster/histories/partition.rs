@@ -3,13 +3,13 @@
 use super::rows::{self, Row, SentValue, Times};
 use super::scatter::{Block, PartId};
 use crate::check::request::Source;
-use crate::check::suggest::renamed;
 use crate::cluster::splits::Shift;
 use crate::cluster::{Task, from_block};
 use crate::{CheckOptions, Context};
 use causet_checkers::guesses::Guessing;
 use causet_checkers::history::{History, Value};
 use causet_checkers::key_verdicts::KeyedExample;
+use causet_checkers::names::renamed;
 use causet_checkers::order::Sort;
 use causet_checkers::{OpenStart, Query, prepare};
 use causet_report::outcome::{CheckResult, InputError, Remark, UnreadField, Violation};

@@ -7,7 +7,7 @@ use crate::algorithms::common::{
 };
 use crate::algorithms::raft::{ELECTION_TIMEOUT, HEARTBEAT};
 use crate::node::{Allowed, COLOCATED, Promise, SystemInfo, SystemOption};
-use crate::registry::Entry;
+use causet_report::registry::Entry;
 
 static INVARIANTS: &[(&str, &str)] = &[
     ("coherent", "a cached value is the one that the server's state machine has"),

@@ -93,7 +93,7 @@ impl Hot {
 
     fn places(&self, key: &str) -> impl Iterator<Item = usize> + use<> {
         // FNV-1a; its bits are mixed once more for each counter.
-        let hash = crate::statistics::fnv1a(key.bytes());
+        let hash = causet_report::statistics::fnv1a(key.bytes());
         let counters = self.counters.len();
         (0..HASHES).map(move |at| {
             let mixed = (hash ^ u64::from(at)).wrapping_mul(0x9e37_79b9_7f4a_7c15);

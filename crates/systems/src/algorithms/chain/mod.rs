@@ -32,7 +32,7 @@ use crate::node::{
     Algorithm, Allowed, Barrier, COLOCATED, Effects, MILLISECOND, NodeId, NodeInput, Part, Process, Promise, Setup,
     SystemInfo, SystemOption, Timer, carries,
 };
-use crate::registry::Entry;
+use causet_report::registry::Entry;
 use clients::Read;
 use configuration::Configuration;
 use history::{CommittedUpdate, History};

@@ -18,8 +18,8 @@ use crate::node::{
     Algorithm, Allowed, ClientOperation, ClockRules, Draw, Effects, Mutant, NodeId, NodeInput, Process, Response,
     Setup, SystemInfo, SystemOption, Timer, Workload,
 };
-use crate::registry::Entry;
 use causet_checkers::history::Value;
+use causet_report::registry::Entry;
 use causet_traces::causal::VectorClock;
 use serde::{Deserialize, Serialize};
 use std::collections::BTreeMap;

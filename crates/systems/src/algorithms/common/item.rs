@@ -66,7 +66,7 @@ impl Item {
     pub(crate) fn fingerprint(&self) -> u64 {
         match self {
             Self::Int(number) => *number as u64,
-            Self::Other(_) => crate::statistics::fnv1a(codec::encode(self).into_iter()),
+            Self::Other(_) => causet_report::statistics::fnv1a(codec::encode(self).into_iter()),
         }
     }
 

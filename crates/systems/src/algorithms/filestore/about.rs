@@ -3,8 +3,8 @@
 use super::{invariants, mutants};
 use crate::algorithms::common::{LARGE_LOG, PIECE, SNAPSHOT_AFTER, TOLERATED_WITH_BLOBS, TRANSFER};
 use crate::node::{Allowed, COLOCATED, ClientOperation, Draw, Promise, SystemInfo, SystemOption, Workload};
-use crate::registry::Entry;
 use causet_checkers::history::Value;
+use causet_report::registry::Entry;
 
 pub(super) static ABOUT: SystemInfo = SystemInfo {
     entry: Entry {

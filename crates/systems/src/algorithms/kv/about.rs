@@ -3,8 +3,8 @@
 use super::{invariants, level, mutants};
 use crate::algorithms::common::TOLERATED_WITH_MEMBERSHIP;
 use crate::node::{Allowed, COLOCATED, ClientOperation, Draw, NodeId, SystemInfo, SystemOption, Workload};
-use crate::registry::Entry;
 use causet_checkers::history::Value;
+use causet_report::registry::Entry;
 
 pub(super) static ABOUT: SystemInfo = SystemInfo {
     entry: Entry {

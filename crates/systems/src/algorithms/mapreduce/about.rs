@@ -3,8 +3,8 @@
 use super::mutants;
 use crate::algorithms::common::TOLERATED;
 use crate::node::{Allowed, ClientOperation, Draw, Promise, SystemInfo, SystemOption, Workload};
-use crate::registry::Entry;
 use causet_checkers::history::Value;
+use causet_report::registry::Entry;
 
 static INVARIANTS: &[(&str, &str)] = &[
     ("every-map-once", "a reduce task reads the output of each map task of its job, each once"),

@@ -6,7 +6,7 @@ use crate::algorithms::common::{
     TRANSFER, reconfigure,
 };
 use crate::node::{Allowed, COLOCATED, Promise, SystemInfo, SystemOption};
-use crate::registry::Entry;
+use causet_report::registry::Entry;
 
 pub(super) static ABOUT: SystemInfo = SystemInfo {
     entry: Entry {

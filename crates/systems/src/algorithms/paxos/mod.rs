@@ -20,9 +20,9 @@ use crate::node::{
     Algorithm, ClientOperation, Draw, Effects, MILLISECOND, NodeId, NodeInput, Process, Promise, Quorum, Setup,
     SystemInfo, Timer, Workload,
 };
-use crate::registry::Entry;
 use acceptor::Acceptor;
 use causet_checkers::history::Value;
+use causet_report::registry::Entry;
 use client::Client;
 #[cfg(feature = "serve")]
 pub(crate) use client::is_instance;

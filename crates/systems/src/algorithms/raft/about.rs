@@ -6,7 +6,7 @@ use crate::algorithms::common::{
     TOLERATED_WITH_MEMBERSHIP, TRANSACTIONS, TRANSFER, reconfigure,
 };
 use crate::node::{Allowed, COLOCATED, Promise, SystemInfo, SystemOption};
-use crate::registry::Entry;
+use causet_report::registry::Entry;
 
 pub(crate) const HEARTBEAT: SystemOption = SystemOption {
     name: "heartbeat",

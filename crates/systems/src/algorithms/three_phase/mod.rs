@@ -24,7 +24,7 @@ use super::common::{
 use crate::node::{
     Algorithm, Allowed, COLOCATED, Effects, NodeId, NodeInput, Process, Promise, Setup, SystemInfo, SystemOption,
 };
-use crate::registry::Entry;
+use causet_report::registry::Entry;
 use coordinator::Round;
 use serde::{Deserialize, Serialize};
 use std::collections::BTreeMap;

@@ -19,7 +19,7 @@ use super::common::{
     BankStep, Books, CHECKPOINT_AFTER, Prepared, TOLERATED, TRANSFERS, TransactionId,
 };
 use crate::node::{Algorithm, COLOCATED, Effects, NodeId, NodeInput, Process, Promise, Setup, SystemInfo};
-use crate::registry::Entry;
+use causet_report::registry::Entry;
 use coordinator::Active;
 use serde::{Deserialize, Serialize};
 use std::collections::BTreeMap;

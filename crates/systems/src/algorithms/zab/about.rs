@@ -5,7 +5,7 @@ use crate::algorithms::common::{
     APPEND, LARGE_LOG, LEADER, MIXED, MOST_UNCOMMITTED, PIECE, SNAPSHOT_AFTER, TOLERATED, TRANSFER,
 };
 use crate::node::{Allowed, COLOCATED, Promise, SystemInfo, SystemOption};
-use crate::registry::Entry;
+use causet_report::registry::Entry;
 
 pub(super) static ABOUT: SystemInfo = SystemInfo {
     entry: Entry {

@@ -2,9 +2,9 @@
 
 use super::{EventDetail, RecordedKind};
 use crate::node::{ClientOperation, Cluster, Declared, Field, Part, Response, Stamp};
-use crate::store::{Any, Attribute, NewEvent, NewResource, ResourceId, StoreBuilder};
 use causet_checkers::history::Value;
 use causet_traces::carried;
+use causet_traces::store::{Any, Attribute, NewEvent, NewResource, ResourceId, StoreBuilder};
 use std::fmt::{Display, Write};
 
 /// The place of an event in the exact order.

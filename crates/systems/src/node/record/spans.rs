@@ -10,7 +10,7 @@
 
 use crate::node::envelope::MessageContext;
 use crate::node::{ClientOperation, NodeId, Random, Response, Role, SpanToken};
-use crate::trace_context::{Flags, TraceParent};
+use causet_traces::trace_context::{Flags, TraceParent};
 use std::borrow::Cow;
 use std::collections::BTreeSet;
 use std::sync::Arc;

@@ -4,9 +4,9 @@
 //! row has a checksum of its key and value, and a key counts as absent only between two intact rows that enclose it. That does
 //! not cover the inner pages: a wrong page number can lead to intact rows, and so hide others.
 
-use crate::durable::sync_folder;
 use crate::node::database::{Commit, RowChange, StoredState, TableVersion};
 use crate::node::guarded;
+use causet_formats::durable::sync_folder;
 use redb::{Durability, ReadOnlyTable, ReadableDatabase, ReadableTable, TableDefinition, TableHandle};
 use serde::{Deserialize, Serialize};
 use std::ops::Bound;

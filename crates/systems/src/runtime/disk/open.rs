@@ -7,13 +7,13 @@
 
 use super::database::Database;
 use super::{BLOBS, Folder, LOG, MARK, NEW_LOG};
-use crate::durable::{EndMark, LogPosition, is_leftover, lock_folder, open_regular, sync_folder};
 use crate::node::NodeId;
 use crate::runtime::Storage;
 use crate::runtime::index::{BlobFile, Change, Index, Label, Life, put};
 use crate::runtime::roster::{Member, Roster};
 use crate::runtime::secret::random_number;
 use crate::runtime::wal::{self, Scan, Wal};
+use causet_formats::durable::{EndMark, LogPosition, is_leftover, lock_folder, open_regular, sync_folder};
 use std::collections::BTreeSet;
 use std::fs;
 use std::io;

@@ -38,13 +38,13 @@ mod wipe;
 use super::conditions::{Act, Conditions};
 use super::schedule::{Cue, FaultPlan, Schedule, When, Window, WindowId};
 use crate::node::{Cluster, NodeId, Random, Role};
-use crate::registry::Entry;
+use causet_report::registry::Entry;
 
 /// What the faults need.
 mod prelude {
     pub(super) use super::{Fault, FaultKnob, either_way, separate};
-    pub(super) use crate::registry::Entry;
     pub(super) use crate::sim::{Act, MILLISECOND, SECOND};
+    pub(super) use causet_report::registry::Entry;
 }
 
 /// A kind of fault.

@@ -235,7 +235,7 @@ impl<'a> Growth<'a> {
         };
         let has_ambiguous_sender = above.clone().any(is_ambiguous);
 
-        let mut sources = crate::statistics::sorted(above.clone().map(|span| self.tree_of[span.index()]));
+        let mut sources = causet_report::statistics::sorted(above.clone().map(|span| self.tree_of[span.index()]));
         sources.dedup();
         if let (1, 0, false, Some(sender)) = (sources.len(), lost.count(), has_ambiguous_sender, above.clone().next()) {
             return self.place_below(job, sender);

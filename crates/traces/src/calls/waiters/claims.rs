@@ -9,8 +9,8 @@ use super::{Share, Shared, Walk};
 use crate::calls::call::FAR;
 use crate::calls::timeouts::promptly;
 use crate::calls::{Family, Operation};
-use crate::statistics::covered;
 use crate::store::{SpanKind, SpanStore, StoredSpan};
+use causet_report::statistics::covered;
 use fixedbitset::FixedBitSet;
 use std::collections::BTreeMap;
 

@@ -2,8 +2,8 @@
 
 use super::{Exception, Share, Shared, Walk};
 use crate::calls::call::FAR;
-use crate::statistics::sorted;
 use crate::store::{SpanKind, StoredSpan};
+use causet_report::statistics::sorted;
 
 #[derive(Clone, Copy)]
 pub(super) struct Job<'a> {

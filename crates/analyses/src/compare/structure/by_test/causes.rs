@@ -2,9 +2,9 @@
 
 use super::Visit;
 use super::rules::Difference;
-use crate::outcome::{TestChange, TestChangeKind, fingerprint};
-use crate::units::counted;
 use causet_checkers::order::Sort;
+use causet_report::outcome::{TestChange, TestChangeKind, fingerprint};
+use causet_report::units::counted;
 use std::cmp::Reverse;
 use std::collections::{BTreeMap, BTreeSet};
 

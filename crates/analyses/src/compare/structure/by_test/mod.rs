@@ -32,9 +32,9 @@ pub use pairing::TestComparison;
 pub(super) use record::TestNames;
 
 use super::Conflicts;
-use crate::outcome::SpanRef;
 use behavior::{Behavior, Statement, Step};
 use causet_checkers::order::Sort;
+use causet_report::outcome::SpanRef;
 use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
 

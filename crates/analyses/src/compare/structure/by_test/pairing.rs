@@ -4,7 +4,7 @@ use super::causes::{Sighting, changes};
 use super::routes::Renamed;
 use super::rules::{CacheFills, Difference, Pair};
 use super::{Behavior, Statement, TestRun, TestRuns, Visit, is_incomplete, unmatched};
-use crate::outcome::TestChange;
+use causet_report::outcome::TestChange;
 use std::collections::{BTreeMap, BTreeSet};
 
 /// How the tests of a run differ from earlier ones.

@@ -2,7 +2,7 @@
 
 use super::behavior::{Behavior, Extent, Statement, Step};
 use super::lineage::Lineages;
-use crate::outcome::TestChangeKind;
+use causet_report::outcome::TestChangeKind;
 use std::collections::{BTreeMap, BTreeSet};
 
 /// One difference between two visits.
