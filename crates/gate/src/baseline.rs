@@ -66,13 +66,11 @@ impl KnownIssues {
     }
 
     /// Whether an entry accepts only one anomaly.
-    #[doc(hidden)]
     pub fn names_anomalies(&self) -> bool {
         self.entries.iter().any(|entry| problem_of(entry) != entry.fingerprint)
     }
 
     /// The problems of a report as entries of this baseline.
-    #[doc(hidden)]
     pub fn entries_for(&self, report: &Report) -> Vec<Issue> {
         let mut anomalies = report.anomalies();
         for entry in &self.entries {

@@ -5,7 +5,6 @@ use causet_traces::calls::Family;
 use causet_traces::store::SpanStore;
 
 #[derive(Default)]
-#[doc(hidden)]
 pub struct IncompleteTraces {
     all: usize,
     /// Those without a root, and those whose root has not ended: their number, and the first.
@@ -13,7 +12,6 @@ pub struct IncompleteTraces {
 }
 
 impl IncompleteTraces {
-    #[doc(hidden)]
     pub fn of(store: &SpanStore) -> Self {
         let mut found = Self { all: store.traces().len(), ..Self::default() };
         for (trace, spans) in store.traces().iter().zip(store.spans_by_trace().iter()) {
@@ -29,7 +27,6 @@ impl IncompleteTraces {
         found
     }
 
-    #[doc(hidden)]
     pub fn merge(&mut self, other: &Self) {
         self.all += other.all;
         for (ours, theirs) in self.lacking.iter_mut().zip(other.lacking) {
@@ -37,7 +34,6 @@ impl IncompleteTraces {
         }
     }
 
-    #[doc(hidden)]
     pub fn describe(&self) -> Option<String> {
         let tell = |(&(count, first), what): (&(usize, Option<u128>), &str)| {
             let have = if count == 1 { "has" } else { "have" };

@@ -18,7 +18,6 @@ use causet_traces::store::SpanKind;
 use std::collections::BTreeMap;
 
 #[derive(Default)]
-#[doc(hidden)]
 pub struct Evidence {
     pub(super) facts: Facts,
     /// By the position of a metric or a claim in the expression.
@@ -141,7 +140,6 @@ impl Evidence {
     }
 
     /// Adds the evidence of other traces for the same expectation.
-    #[doc(hidden)]
     pub fn merge(&mut self, other: Self) {
         let (ours, theirs) = (&mut self.facts, other.facts);
         ours.spans += theirs.spans;

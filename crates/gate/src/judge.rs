@@ -9,7 +9,6 @@ use super::keyed::{self, KeyedRule, Recording};
 use super::limit::{Limit, Unit};
 use super::measure::{self, limit_of, unknown};
 use super::metrics::{self, Measured, Results};
-#[doc(hidden)]
 pub use super::subject::{Evaluation, Observed};
 use super::subject::{arguments, name_of};
 use super::tally::EXEMPLARS;
@@ -29,7 +28,6 @@ pub struct Expression(Node);
 
 impl Expression {
     /// The attributes that its conditions name, and that no span has.
-    #[doc(hidden)]
     pub fn absent_attributes(&self, store: &SpanStore) -> Vec<&str> {
         absent_attributes(&self.0, store)
     }
@@ -45,7 +43,6 @@ impl Expression {
     }
 
     /// What an unread field must be able to tell in order to change its verdict.
-    #[doc(hidden)]
     pub fn least_relevant_content(&self) -> FieldContent {
         let reads_more_than_parents = |leaf: &Node| {
             !matches!(name_of(leaf), "unbroken" | "orphans.rate" | "orphans.count") || !arguments(leaf).is_empty()
@@ -60,13 +57,11 @@ impl Expression {
         }
     }
 
-    #[doc(hidden)]
     pub fn concerns_spans(&self) -> bool {
         !concerns_checks(&self.0)
     }
 
     /// Whether its verdict rests on the jobs that continue a trace.
-    #[doc(hidden)]
     pub fn follows_messages(&self) -> bool {
         any_leaf(&self.0, |leaf| {
             let is_of_requests = KeyedRule::parse(leaf).is_ok_and(|rule| rule.is_none_or(|rule| rule.is_by_request()));
@@ -77,13 +72,11 @@ impl Expression {
     }
 
     /// Whether a span that has yet to be exported can make it seem violated.
-    #[doc(hidden)]
     pub fn rests_on_absence(&self) -> bool {
         rests_on_absence(&self.0)
     }
 
     /// Whether its evidence depends on [`Observed::times`].
-    #[doc(hidden)]
     pub fn needs_clocks(&self) -> bool {
         any_leaf(&self.0, |leaf| {
             is_trace_duration(leaf) || name_of(leaf) == "before" && matches!(KeyedRule::parse(leaf), Ok(None))
@@ -91,13 +84,11 @@ impl Expression {
     }
 
     /// Whether the findings of a rule can change its verdict.
-    #[doc(hidden)]
     pub fn counts_findings(&self, rule: &str, is_informational: bool) -> bool {
         counts_findings(&self.0, rule, is_informational)
     }
 
     /// What the spans of a subject show about it.
-    #[doc(hidden)]
     pub fn evidence(&self, subject: &Observed<'_>) -> Result<Evidence, SyntaxError> {
         match subject.store.has_empty_inputs() && self.concerns_spans() {
             true => Ok(Evidence::default()),
@@ -106,7 +97,6 @@ impl Expression {
     }
 
     /// Judges it by the evidence of all traces.
-    #[doc(hidden)]
     pub fn judged(&self, evidence: &Evidence, results: Results<'_>) -> Result<Evaluation, SyntaxError> {
         if evidence.facts.spans == 0 && self.concerns_spans() {
             return Ok(empty("there are no spans"));

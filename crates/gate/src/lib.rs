@@ -37,15 +37,11 @@ mod times;
 mod trace_duration;
 mod weights;
 
-#[doc(hidden)]
 pub use evidence::Evidence;
 pub use judge::{Expression, contradictions, parse};
-#[doc(hidden)]
 pub use metrics::Results;
-#[doc(hidden)]
 pub use times::{RecordedTimes, TimeEvidence};
 // For a test, which would otherwise need a binary of its own.
-#[doc(hidden)]
 pub use {measure::statistic, tally::coarsened};
 
 /// The documentation of the expression language and the file, for `causet explain gate`.

@@ -32,7 +32,6 @@ pub(super) struct Measured {
 
 /// What is known beside the spans.
 #[derive(Clone, Copy)]
-#[doc(hidden)]
 pub struct Results<'a> {
     /// Without known and suppressed ones.
     pub findings: &'a [Finding],

@@ -13,7 +13,6 @@ use std::ops::Deref;
 
 /// The spans that expectations are evaluated on.
 #[derive(Clone, Copy)]
-#[doc(hidden)]
 pub struct Observed<'a> {
     pub store: &'a SpanStore,
     pub family: &'a Family,
@@ -70,7 +69,6 @@ impl<'a> Observed<'a> {
 }
 
 /// The result of an expectation.
-#[doc(hidden)]
 pub struct Evaluation {
     pub answer: Answer,
     pub detail: String,

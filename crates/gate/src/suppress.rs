@@ -119,7 +119,6 @@ fn fits(glob: &Option<GlobMatcher>, text: &str) -> bool {
 }
 
 impl Suppression {
-    #[doc(hidden)]
     pub fn covers(&self, rule: &str, span: &SpanRef) -> bool {
         rule == self.rule
             && fits(&self.service, &span.service)
@@ -128,13 +127,11 @@ impl Suppression {
     }
 
     /// Whether it is about a concrete path, and not about the whole route.
-    #[doc(hidden)]
     pub fn singles_out(&self, RoutedName { service, recorded, routed }: RoutedName<'_>) -> bool {
         fits(&self.service, service) && fits(&self.operation, recorded) && !fits(&self.operation, routed)
     }
 
     /// Whether it accepts only some anomalies.
-    #[doc(hidden)]
     pub fn names_anomaly(&self) -> bool {
         !self.anomalies.is_empty()
     }

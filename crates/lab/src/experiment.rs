@@ -125,7 +125,6 @@ impl Experiment {
     }
 
     /// The number of servers below which a kind of fault can't have an effect on this system.
-    #[doc(hidden)]
     pub fn fewest_servers(&self, fault: &str) -> u16 {
         match fault {
             "duplicate" if !self.system.recognizes_repeated_requests() => 2,
@@ -134,7 +133,6 @@ impl Experiment {
     }
 
     /// Whether the cluster is too small for a kind of fault. Seeds draw it all the same, but reports omit it.
-    #[doc(hidden)]
     pub fn is_too_small_for(&self, fault: &str) -> bool {
         self.cluster().servers < self.fewest_servers(fault)
     }

@@ -21,7 +21,6 @@ pub fn fault_choice(text: &str, system: &dyn System, beyond: bool) -> Result<Aim
 }
 
 /// A list of faults that may depend on the seed.
-#[doc(hidden)]
 #[derive(Default)]
 pub struct FaultList {
     /// Whether the faults that the seed chooses are included.

@@ -26,7 +26,6 @@ pub fn write_history(experiment: &Experiment, run: &Run, to: &mut dyn Write) -> 
 }
 
 /// What the files of a run declare about each of its operations.
-#[doc(hidden)]
 pub fn declared(experiment: &Experiment, run: &Run) -> Vec<Declared> {
     let Observed { options, performed, .. } = &run.observed;
     // The workloads of programs promise what a check assumes.
@@ -355,27 +354,23 @@ pub fn read_run_file(text: &str, system: impl Fn(&str) -> Option<&'static dyn Sy
 }
 
 /// Whether another version of Causet has recorded a `run.toml`. Its algorithm may take other steps under the same faults.
-#[doc(hidden)]
 pub fn is_of_other_version(text: &str) -> bool {
     parse(text).is_ok_and(|file| file.version.as_deref() != Some(VERSION))
 }
 
 /// The program that a `run.toml` names.
-#[doc(hidden)]
 pub struct NamedProgram {
     pub command: Vec<String>,
     pub workload: String,
 }
 
 /// `None` if the run is of an included system.
-#[doc(hidden)]
 pub fn named_program(text: &str) -> Result<Option<NamedProgram>, String> {
     let RunFile { command, workload, .. } = parse(text)?;
     Ok(command.map(|command| NamedProgram { command, workload }))
 }
 
 /// Parses a `run.toml` for a program that the user has asked to start.
-#[doc(hidden)]
 pub fn read_run_of_program(text: &str, program: &'static dyn System) -> Result<Experiment, String> {
     experiment_of(parse(text)?, program)
 }

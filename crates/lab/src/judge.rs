@@ -64,7 +64,6 @@ pub fn history(performed: &[Performed]) -> Result<History, String> {
 
 /// The model option for a workload, whose promise does not cover results that its model has no rule for, such as the length
 /// that an `append` returns.
-#[doc(hidden)]
 pub fn unchecked_results() -> (String, Value) {
     ("results".to_owned(), "unchecked".into())
 }
@@ -124,7 +123,6 @@ fn parts<'a>(promises: &'a [Promise], performed: &[Performed]) -> Vec<(&'a Promi
 
 /// The budget for checking the history of one key; if it is exceeded, the result is unknown. Among thousands of seeds,
 /// a few histories have too many concurrent operations to decide.
-#[doc(hidden)]
 pub const MOST_STEPS: u64 = 30_000_000;
 const MOST_BYTES: u64 = 1 << 30;
 

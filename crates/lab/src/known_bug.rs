@@ -6,7 +6,6 @@ use causet_systems::algorithms;
 use causet_systems::node::Mutant;
 
 /// The warning for a run that has not found the bug that it had enabled.
-#[doc(hidden)]
 pub fn missed_bug_hint(system: &str, mutant: &Mutant) -> String {
     let (mut faults, mut options, mut beyond) = (Vec::new(), Vec::new(), None);
     let mut holds_writes = false;

@@ -8,7 +8,6 @@
 #[macro_use]
 extern crate causet_report;
 
-#[doc(hidden)]
 pub mod breaches;
 mod causes;
 pub mod diagnosis;
@@ -19,7 +18,6 @@ pub mod files;
 mod hard;
 pub mod incidents;
 mod judge;
-#[doc(hidden)]
 pub mod known_bug;
 mod labels;
 pub mod locate;
@@ -37,14 +35,11 @@ mod witness;
 
 pub use experiment::{Chosen, Experiment, FaultChoice, FaultStyle, active_time};
 pub use explore::{Exploration, Explored, explore};
-#[doc(hidden)]
 pub use fault_list::FaultList;
 pub use fault_list::{AimedFaults, fault_choice};
 pub use judge::{JudgedBy, Judgement, history, judge, judged_history};
-#[doc(hidden)]
 pub use judge::{MOST_STEPS, unchecked_results};
 pub use mutants::{Row, kill};
-#[doc(hidden)]
 pub use restate::restate_history;
 pub use script::{Played, Script, play};
 pub use search::{AbortedSeed, FailedSeed, SearchResult, search};

@@ -28,7 +28,6 @@ pub static FAULTS: &[(&str, &str, f64)] = &[
 const OPERATIONS: u64 = 500;
 const ACTIVE: u64 = 10 * SECOND;
 /// When the fault is active: a leader is elected before.
-#[doc(hidden)]
 pub const FAULTY: std::ops::Range<u64> = 4 * SECOND..7 * SECOND;
 
 /// The result of a trial.
@@ -43,7 +42,6 @@ pub struct Trial {
 }
 
 /// Analyzes a run without anything that gives its fault away.
-#[doc(hidden)]
 pub fn analyzed(FaultyRun { node, spans }: FaultyRun, with_events: bool) -> Trial {
     let spans = sealed_traces(&spans, with_events);
     let family = Family::new(&spans);
@@ -60,14 +58,12 @@ pub fn analyzed(FaultyRun { node, spans }: FaultyRun, with_events: bool) -> Tria
 }
 
 /// The traces of a run, and its faulty server.
-#[doc(hidden)]
 pub struct FaultyRun {
     pub node: String,
     pub spans: SpanStore,
 }
 
 /// The run of a trial.
-#[doc(hidden)]
 pub fn faulty_run(system: &'static dyn System, (fault, amount): (&str, f64), seed: u64) -> Option<FaultyRun> {
     let fault = faults::by_id(fault).filter(|fault| system.about().tolerates.contains(&fault.entry.id))?;
     let node = NodeId((seed % u64::from(system.about().servers)) as u16);

@@ -41,7 +41,6 @@ pub struct SearchResult {
 }
 
 /// A seed in which a user's program broke its protocol. That ends the search.
-#[doc(hidden)]
 pub struct AbortedSeed {
     pub seed: u64,
     pub detail: String,

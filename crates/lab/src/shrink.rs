@@ -112,7 +112,6 @@ fn fewer_windows(best: Experiment, fails: &mut impl FnMut(&Experiment) -> bool) 
 }
 
 /// Removes parts of a list, large ones first, as long as the rest still fails.
-#[doc(hidden)]
 pub fn reduce<T: Clone>(mut items: Vec<T>, mut fails: impl FnMut(&[T]) -> bool) -> Vec<T> {
     let mut size = items.len().div_ceil(2);
     while size > 0 && !items.is_empty() {

@@ -107,7 +107,6 @@ pub fn violation(text: &str) -> serde_json::Result<Option<RunViolation>> {
 }
 
 /// Whether a `truth.json` can be read, and lists a step that violated an invariant.
-#[doc(hidden)]
 pub fn has_breaches(path: &Path) -> bool {
     let file = std::fs::read(path).ok().and_then(|bytes| serde_json::from_slice::<Judged>(&bytes).ok());
     file.is_some_and(|file| !file.breaches.is_empty())

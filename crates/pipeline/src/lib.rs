@@ -26,7 +26,6 @@ pub use check::clocks::{OperationOrder, clocks_within};
 pub use check::histories::{check, check_each};
 pub use check::journal;
 pub use check::request::CheckOptions;
-#[doc(hidden)]
 pub use check::unread::attribute_doubt;
 pub use check::witness::WitnessFile;
 pub use check::workload::availability_shortfall;

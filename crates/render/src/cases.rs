@@ -74,7 +74,6 @@ pub(super) fn story_length(cases: usize) -> usize {
 }
 
 /// A rule of the reports for CI that no registry describes.
-#[doc(hidden)]
 pub struct OwnRule {
     pub id: &'static str,
     /// What holds if it is met.
@@ -84,7 +83,6 @@ pub struct OwnRule {
 }
 
 /// The rules that are neither a property nor a detector.
-#[doc(hidden)]
 pub const OWN_RULES: [OwnRule; 5] = [
     OwnRule {
         id: "change",

@@ -5,7 +5,6 @@ use causet_report::outcome::{Answer, FaultCoverage, LabReport, Order, RemarkKind
 use causet_report::units::{counted, show_count as count, show_duration as duration};
 
 /// The verdict, if there is one, and a summary: results that do not hold, then findings.
-#[doc(hidden)]
 pub fn headline(report: &Report) -> String {
     headline_with(report, findings(report))
 }
@@ -131,7 +130,6 @@ pub(super) fn repairs(report: &Report) -> impl Iterator<Item = String> {
 }
 
 /// `12 findings, 1 critical`, without known and suppressed ones; `None` if no spans were analyzed.
-#[doc(hidden)]
 pub fn findings(report: &Report) -> Option<String> {
     findings_or(report, "no findings")
 }

@@ -35,15 +35,11 @@ mod style;
 mod text;
 mod timeline;
 
-#[doc(hidden)]
 pub use cases::{OWN_RULES, OwnRule};
-#[doc(hidden)]
 pub use headline::headline;
 pub use inert::{Syntax, inert};
 pub use json::{SCHEMA_VERSION, schema};
-#[doc(hidden)]
 pub use printable::tame;
-#[doc(hidden)]
 pub use {
     headline::findings as findings_in_words,
     html::{live, search},
@@ -92,7 +88,6 @@ impl Renderer {
     }
 
     /// The summary for a CI step, if this format has one.
-    #[doc(hidden)]
     pub fn step_summary(&self, report: &Report) -> Option<String> {
         self.summary.map(|summary| summary(report))
     }

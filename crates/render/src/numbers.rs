@@ -1,6 +1,5 @@
 //! Formats numbers for display: durations, counts, shares, times.
 
-#[doc(hidden)]
 use causet_report::units::{counted, show_count as count, show_duration as duration};
 
 /// A share as a percentage: `12.3 %`.
@@ -9,7 +8,6 @@ pub(super) fn share(part: u64, whole: u64) -> String {
 }
 
 /// A time in UTC, with seconds.
-#[doc(hidden)]
 pub fn moment(nanos: u64) -> String {
     let seconds = i64::try_from(nanos / 1_000_000_000).unwrap_or(i64::MAX);
     match jiff::Timestamp::from_second(seconds) {

@@ -32,7 +32,6 @@ const FIRST_DATE_NANOS: u64 = 1_000_000_000 * SECOND_NANOS;
 
 /// The period in which the violation of one key began.
 #[derive(Clone, Debug)]
-#[doc(hidden)]
 pub struct Onset {
     input: String,
     key: String,
@@ -72,7 +71,6 @@ impl Onset {
 
 /// The violations of many keys that began together.
 #[derive(Clone, Debug)]
-#[doc(hidden)]
 pub struct CommonOnset {
     /// See [`Onset::clock`].
     clock: Option<String>,
@@ -159,7 +157,6 @@ impl CommonOnset {
 }
 
 /// The summaries in the news of the collector.
-#[doc(hidden)]
 pub fn announced_summaries(news: &Report) -> impl Iterator<Item = &str> {
     let remarks = if news.results.is_empty() { &news.remarks[..] } else { &[] };
     remarks.iter().filter(|remark| remark.input == LIVE_INPUT).map(|remark| &*remark.text)

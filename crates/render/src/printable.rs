@@ -26,7 +26,6 @@ fn without_colors(text: &str) -> String {
 }
 
 /// Removes colors from a text, and replaces other unsafe characters: line ends and tabs by spaces. Returns whether there were any.
-#[doc(hidden)]
 pub fn tame(text: &mut String) -> bool {
     let wild = text.contains(is_wild);
     if wild {

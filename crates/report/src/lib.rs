@@ -5,7 +5,6 @@
 //! Only what `causet` exports is an API.
 
 /// Appends a formatted line to a text, which can't fail.
-#[doc(hidden)]
 #[macro_export]
 macro_rules! put {
     ($text:expr $(, $($line:tt)*)?) => {{
@@ -15,7 +14,6 @@ macro_rules! put {
 }
 
 /// Gives an enum a list of its variants, and a word for each one in reports and files.
-#[doc(hidden)]
 #[macro_export]
 macro_rules! words {
     ($enum:ident: $($variant:ident = $word:literal),+ $(,)?) => {
@@ -34,7 +32,6 @@ macro_rules! words {
 
 pub mod outcome;
 pub mod registry;
-#[doc(hidden)]
 pub mod stacks;
 pub mod statistics;
 pub mod units;

@@ -7,7 +7,6 @@ const LIBRARIES: [&str; 8] =
     ["-packages/", "/lib/python", ".pyx", "node_modules/", "node:", "/gems/", "/pkg/mod/", "java.base/"];
 
 /// The innermost frame of the application, or else of a library, as `views.py:41`. `stack` is an `exception.stacktrace`.
-#[doc(hidden)]
 pub fn raised_at(stack: &str) -> Option<String> {
     let mut frames: Vec<(&str, String)> = stack.lines().filter_map(|line| Some((line, place(line)?))).collect();
     // Only Python begins with the outermost frame.
@@ -20,14 +19,12 @@ pub fn raised_at(stack: &str) -> Option<String> {
 }
 
 /// Whether an attribute with this key has a stack.
-#[doc(hidden)]
 pub fn is_stack_attribute(key: &str) -> bool {
     key.ends_with(".stacktrace") || key == "error.stack"
 }
 
 /// Consecutive lines of a stack.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize)]
-#[doc(hidden)]
 pub struct StackPart {
     pub lines: usize,
     /// If the part is to be folded, the number of its frames, which are all of libraries. Otherwise 0.
@@ -38,7 +35,6 @@ pub struct StackPart {
 
 /// Divides the lines of a stack, so that a page can fold the frames of libraries. Messages are never folded, and neither is a
 /// stack without a frame of the application.
-#[doc(hidden)]
 pub fn stack_parts(stack: &str) -> Vec<StackPart> {
     let lines: Vec<&str> = stack.lines().collect();
     if !lines.iter().any(|line| is_own_frame(line)) {

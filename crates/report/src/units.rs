@@ -100,7 +100,6 @@ pub fn duration(text: &str) -> Result<time::Duration, String> {
 }
 
 /// Parses a duration that is compared with measurements, in nanoseconds. A mean can lie between two of them.
-#[doc(hidden)]
 pub fn nanoseconds(text: &str) -> Option<f64> {
     nanosecond_terms(text).map(|(whole, fraction)| whole as f64 + (fraction * 1e3).round() / 1e3)
 }
@@ -120,7 +119,6 @@ pub fn seconds_in(unit: &str) -> Option<f64> {
 }
 
 /// Shows nanoseconds with three significant digits and a unit: `12.3 ms`.
-#[doc(hidden)]
 pub fn show_duration(nanos: u64) -> String {
     for (size, unit) in [(1e9 * 3600.0, "h"), (1e9 * 60.0, "min"), (1e9, "s"), (1e6, "ms"), (1e3, "µs")] {
         let value = nanos as f64 / size;
@@ -134,7 +132,6 @@ pub fn show_duration(nanos: u64) -> String {
 }
 
 /// Shows nanoseconds as a limit is written, with up to three decimals to tell a value from a limit close to it: `500.25ms`.
-#[doc(hidden)]
 pub fn show_limit(nanos: u64) -> String {
     let text = format!("{:.3?}", time::Duration::from_nanos(nanos));
     let (number, unit) = text.split_at(text.find(char::is_alphabetic).unwrap_or(text.len()));
@@ -142,7 +139,6 @@ pub fn show_limit(nanos: u64) -> String {
 }
 
 /// Shows nanoseconds of a simulated run in a fixed unit, so that its times line up: `0.596 s`.
-#[doc(hidden)]
 pub fn show_seconds(nanos: u64) -> String {
     format!("{:.3} s", nanos as f64 / 1e9)
 }
@@ -181,7 +177,6 @@ fn split_unit(text: &str) -> Option<(f64, &str)> {
 }
 
 /// A count with thousands separators: `12,345`.
-#[doc(hidden)]
 pub fn show_count(number: u64) -> String {
     let digits = number.to_string();
     let groups = digits.as_bytes().rchunks(3).rev().map(String::from_utf8_lossy);
@@ -189,7 +184,6 @@ pub fn show_count(number: u64) -> String {
 }
 
 /// A count with its noun: `1 span`, `2 spans`.
-#[doc(hidden)]
 pub fn counted(number: u64, noun: &str) -> String {
     format!("{} {noun}{}", show_count(number), if number == 1 { "" } else { "s" })
 }

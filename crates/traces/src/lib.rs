@@ -8,21 +8,15 @@
 extern crate causet_report;
 
 pub mod calls;
-#[doc(hidden)]
 pub mod carried;
 pub mod causal;
 pub mod conditions;
 pub mod extract;
-#[doc(hidden)]
 pub mod ids;
 pub mod latency;
-#[doc(hidden)]
 pub mod private;
-#[doc(hidden)]
 pub mod semconv;
-#[doc(hidden)]
 pub mod statements;
 pub mod store;
 pub mod trace_context;
-#[doc(hidden)]
 pub mod transactions;

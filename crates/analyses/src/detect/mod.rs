@@ -336,7 +336,6 @@ impl Tallies {
     }
 
     /// The time from which on missing spans were not judged, if any seem to be missing there.
-    #[doc(hidden)]
     pub fn ragged_end(&self) -> Option<Watermark> {
         self.ragged_end
     }

@@ -7,7 +7,6 @@ use std::marker::PhantomData;
 use toml::Spanned;
 
 /// An item that may be written without a list around it.
-#[doc(hidden)]
 pub trait Item<'de>: Deserialize<'de> {
     /// What the file may have, for error messages.
     const EXPECTED: &'static str = "a table or a list of tables";

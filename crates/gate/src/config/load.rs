@@ -19,7 +19,6 @@ const DIALECT: TomlDialect =
 
 /// A configuration, with its text to find the positions of errors.
 #[derive(Clone, Debug, Default)]
-#[doc(hidden)]
 pub struct Loaded {
     /// The file's name in messages.
     pub path: PathBuf,

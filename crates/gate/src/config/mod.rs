@@ -12,7 +12,6 @@ mod races;
 mod run;
 mod words;
 
-#[doc(hidden)]
 pub use load::{FILE_NAME, Loaded, find, load, parse};
 
 use causet_formats::{AttributeRoles, FirstVersion, HistoryMapping, SpanMapping, StatusWords, UnknownFields};
@@ -37,7 +36,6 @@ impl lists::Item<'_> for Suppress {}
 /// The whole file.
 #[derive(Clone, Debug, Default, Deserialize, Serialize)]
 #[serde(deny_unknown_fields, rename_all = "kebab-case", default)]
-#[doc(hidden)]
 pub struct Config {
     /// How to treat a field of a history that nothing reads.
     pub unknown_fields: UnknownFields,
@@ -83,7 +81,6 @@ pub struct Config {
 /// A kind of input.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Deserialize, Serialize)]
 #[serde(rename_all = "kebab-case")]
-#[doc(hidden)]
 pub enum DataKind {
     /// The inputs of `[traces]`.
     Traces,
@@ -125,7 +122,6 @@ pub enum Incomplete {
 #[derive(Clone, Debug, Deserialize, Serialize)]
 #[serde(deny_unknown_fields, rename_all = "kebab-case", default)]
 #[derive(Default)]
-#[doc(hidden)]
 pub struct Check {
     /// Its name in reports.
     pub name: Option<Spanned<String>>,
@@ -382,7 +378,6 @@ words! { SpanKindName:
 /// `[[suppress]]`: problems that are hidden for a reason, optionally until a date.
 #[derive(Clone, Debug, Deserialize, Serialize)]
 #[serde(deny_unknown_fields, rename_all = "kebab-case")]
-#[doc(hidden)]
 pub struct Suppress {
     /// A detector's or a property's id, or the name of an expectation.
     pub rule: Spanned<String>,

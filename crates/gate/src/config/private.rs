@@ -7,7 +7,6 @@ use serde::{Deserialize, Deserializer, Serialize};
 
 #[derive(Clone, Debug, Default, Deserialize, Serialize)]
 #[serde(deny_unknown_fields, default)]
-#[doc(hidden)]
 pub struct PrivateSection {
     pub attributes: AttributeGlobs,
 }
@@ -15,7 +14,6 @@ pub struct PrivateSection {
 /// Globs for the names of attributes.
 #[derive(Clone, Debug, Default, Serialize)]
 #[serde(transparent)]
-#[doc(hidden)]
 pub struct AttributeGlobs {
     texts: Vec<String>,
     #[serde(skip)]

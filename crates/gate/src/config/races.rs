@@ -6,7 +6,6 @@ use serde::{Deserialize, Serialize};
 
 #[derive(Clone, Debug, Default, Deserialize, Serialize)]
 #[serde(deny_unknown_fields, default, rename_all = "kebab-case")]
-#[doc(hidden)]
 pub struct RacesSection {
     pub predict: bool,
     /// Relative to the configuration.
@@ -25,7 +24,6 @@ enum DefaultIsolation {
 
 impl RacesSection {
     /// The level of the transactions that record none.
-    #[doc(hidden)]
     pub fn isolation(&self) -> Option<SqlIsolation> {
         self.isolation.map(|level| match level {
             DefaultIsolation::ReadCommitted => SqlIsolation::ReadCommitted,

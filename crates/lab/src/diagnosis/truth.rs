@@ -134,7 +134,6 @@ impl DiagnosedRun {
     }
 
     /// The same without the node, which takes knowledge of the bug; `None` if it was stopped.
-    #[doc(hidden)]
     pub fn true_faults(&self, stop: &Stop) -> Option<TrueAnswers> {
         let answers = self.answers(false, stop);
         stop.raised().is_none().then_some(answers)

@@ -10,13 +10,11 @@ use causet_traces::calls::Family;
 
 /// What the user has asked of the comparison.
 #[derive(Clone, Copy)]
-#[doc(hidden)]
 pub struct Policy {
     pub fail_on: Option<Severity>,
     pub accepts_unrecorded_sql: bool,
 }
 
-#[doc(hidden)]
 pub fn diff(base: &Inputs, head: &Inputs, policy: Policy, context: &Context) -> Result<Report, String> {
     let mut report = Report::new("diff");
     let base = read(base, context, &mut report)?;

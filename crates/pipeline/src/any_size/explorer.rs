@@ -27,7 +27,6 @@ const SMALL_SPANS: u64 = 10_000;
 
 /// The traces that a question is about.
 #[derive(Clone, Default)]
-#[doc(hidden)]
 pub struct Scope {
     pub filter: Filter,
 }
@@ -48,7 +47,6 @@ impl Scope {
         Ok(scope)
     }
 
-    #[doc(hidden)]
     pub fn query(&self) -> QueryOptions {
         QueryOptions { filter: self.filter.clone(), ..QueryOptions::default() }
     }
@@ -70,7 +68,6 @@ pub fn check_inputs(inputs: &Inputs) -> Result<(), String> {
 }
 
 /// Answers one request. Its limits, its cancellation and its stand-ins for private values are its own.
-#[doc(hidden)]
 pub struct Explorer {
     /// Without any path, there are only the recent spans.
     pub inputs: Inputs,

@@ -32,7 +32,6 @@ use std::path::PathBuf;
 ///
 /// # Errors
 /// Those of `add`, and of temporary files.
-#[doc(hidden)]
 pub fn fold_traces<S>(
     inputs: &Inputs,
     context: &Context,

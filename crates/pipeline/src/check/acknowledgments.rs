@@ -141,7 +141,6 @@ fn sent_before_writing<'e, 'a>(
 }
 
 /// Describes an acknowledgment in the exact events of a system that its server sent before the data was durable.
-#[doc(hidden)]
 pub fn early_acknowledgment(system: &dyn System, spans: &SpanStore) -> Option<String> {
     let events = events(spans);
     let sends = events.iter().filter(|event| event.kind == "send" && !event.values.is_empty());

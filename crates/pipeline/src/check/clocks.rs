@@ -36,7 +36,6 @@ pub(crate) enum KnownOrder<'s> {
 
 impl OperationOrder {
     /// Whether it takes the recorded times as they are.
-    #[doc(hidden)]
     pub fn trusts_times(&self) -> bool {
         matches!(self, Self::Times(clocks) if clocks.are_exact())
     }

@@ -259,7 +259,6 @@ impl CheckOptions {
     }
 
     /// The same if the operations are known to come from spans.
-    #[doc(hidden)]
     pub fn validate_for_spans(&self) -> Result<(), String> {
         self.program.iter().try_for_each(ModelProgram::validate)?;
 
@@ -281,7 +280,6 @@ impl CheckOptions {
     }
 
     /// The ids of the properties, which the user may have given by their names in other tools.
-    #[doc(hidden)]
     pub fn property_ids(&self) -> impl Iterator<Item = &str> {
         self.properties.iter().map(|name| properties::find(name).map_or(name.as_str(), |property| property.id))
     }

@@ -12,7 +12,6 @@ use std::path::Path;
 /// Times are in nanoseconds since 1970.
 #[derive(Clone, Default, Serialize, Deserialize)]
 #[serde(default)]
-#[doc(hidden)]
 pub struct Journal {
     /// How late spans may be.
     pub delay: i64,
@@ -29,7 +28,6 @@ pub struct Journal {
 }
 
 impl Journal {
-    #[doc(hidden)]
     pub const FILE: &str = ".causet-journal";
 
     /// `None` if the directory has no journal.

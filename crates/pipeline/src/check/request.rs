@@ -72,7 +72,6 @@ pub struct CheckOptions {
     /// Whether the histories are of separate runs, even if they are of different clients.
     pub are_separate: bool,
     /// Whether each history is only a segment of one, so that it need not test anything by itself.
-    #[doc(hidden)]
     pub is_segment: bool,
 }
 

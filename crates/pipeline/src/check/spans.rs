@@ -33,7 +33,6 @@ fn undecided(spans: &SpanStore) -> Option<String> {
 
 impl CheckOptions {
     /// Checks spans that come from no file.
-    #[doc(hidden)]
     pub fn received_spans(
         &self,
         spans: &SpanStore,

@@ -154,7 +154,6 @@ pub(crate) fn attribute_fields(
 }
 
 /// Why the operations of some spans allow no definite verdict, if these attributes are the reason.
-#[doc(hidden)]
 pub fn attribute_doubt(unread: &[UnreadAttribute], spans: &SpanStore, reading: &ReadOptions) -> Option<String> {
     let fields = attribute_fields(unread, spans, reading);
     let first = fields.iter().find(|field| is_doubtful(field, reading.unknown_fields))?;
@@ -163,7 +162,6 @@ pub fn attribute_doubt(unread: &[UnreadAttribute], spans: &SpanStore, reading: &
 
 impl Data {
     /// Whether a history has a field that would make its verdict unknown, and that a converted file would lack.
-    #[doc(hidden)]
     pub fn has_doubtful_fields(&self, context: &Context) -> bool {
         let is_lost =
             |field: &&UnreadField| field.kind != UnreadKind::Guessed && !self.origins.contains_key(&field.input);

@@ -12,14 +12,12 @@ use std::sync::{Mutex, MutexGuard, PoisonError};
 
 /// The file is written when the whole report is known, because later steps may take back a verdict.
 #[derive(Debug)]
-#[doc(hidden)]
 pub struct WitnessFile {
     path: PathBuf,
     lines: Mutex<Result<Vec<u8>, Unknown>>,
 }
 
 impl WitnessFile {
-    #[doc(hidden)]
     pub fn new(path: PathBuf) -> Self {
         Self {
             path,

@@ -171,7 +171,6 @@ fn missed_availability(history: &History, run: &JepsenRun) -> Option<String> {
 }
 
 /// A sentence, if fewer than this share of all calls succeeded. Total availability is a property, and needs none.
-#[doc(hidden)]
 pub fn availability_shortfall(share: f64, ok: usize, all: usize) -> Option<String> {
     let is_missed = share < 1.0 && (ok as f64 / all as f64) < share;
     is_missed.then(|| format!("{ok} of {all} operations succeeded, which is less than --availability {share}"))

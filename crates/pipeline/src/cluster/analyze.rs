@@ -10,7 +10,6 @@ use std::path::Path;
 use std::sync::PoisonError;
 
 /// Analyzes traces in partitions if they do not fit into memory; `None` if they do, or if it can't. The temporary files are in `folder`.
-#[doc(hidden)]
 pub fn analyze_in_partitions(
     options: &AnalyzeOptions,
     (inputs, reference): (&Inputs, &[String]),
@@ -22,7 +21,6 @@ pub fn analyze_in_partitions(
 
 /// As [`diff`](crate::diff), if the inputs do not fit into memory together. Without a `base`, the options divide the head.
 /// The temporary files are in the folder of `spill`.
-#[doc(hidden)]
 pub fn diff_in_partitions(
     (head, base): (&Inputs, &[String]),
     options: &DiffOptions,

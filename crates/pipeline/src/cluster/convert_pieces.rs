@@ -80,7 +80,6 @@ impl Sink {
 }
 
 /// What a conversion in pieces has done.
-#[doc(hidden)]
 pub struct Converted {
     /// The account of the inputs.
     pub data: Data,
@@ -90,7 +89,6 @@ pub struct Converted {
 
 /// Writes the selected traces in each format, to its path or to `output`. `None` if the inputs fit into memory, or if a format
 /// needs all at once. If a limit is reached, or there is no span, no file is left.
-#[doc(hidden)]
 pub fn convert_in_pieces(
     (inputs, filter): (&Inputs, &Filter),
     targets: &[(&'static Format, Option<PathBuf>)],

@@ -15,7 +15,6 @@ use tempfile::NamedTempFile;
 
 /// What a task needs to read inputs of any size.
 #[derive(Clone, Copy)]
-#[doc(hidden)]
 pub struct Spill<'a> {
     shuffle: &'a Mutex<Shuffle>,
     pub(crate) logs: &'a Mutex<WaitingLogs>,
@@ -94,7 +93,6 @@ fn failure(folder: &str, error: &io::Error) -> String {
     format!("temporary files in {folder}: {error}; set TMPDIR to a folder with more space, or raise --max-memory")
 }
 
-#[doc(hidden)]
 pub struct LocalEngine<'a> {
     pub(super) worker: Worker<'a>,
     pub(super) inputs: &'a Inputs,

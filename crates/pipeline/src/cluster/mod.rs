@@ -30,7 +30,6 @@ use serde::{Deserialize, Serialize};
 use std::collections::BTreeMap;
 
 /// Runs tasks, and repeats those of a machine that is lost.
-#[doc(hidden)]
 pub trait Engine {
     /// Runs the tasks of a round, and passes on their replies in any order.
     fn run(&mut self, round: &Round, reply: Reply<'_>) -> Result<(), String>;
@@ -41,11 +40,9 @@ pub trait Engine {
     }
 }
 
-#[doc(hidden)]
 pub type Reply<'a> = &'a mut dyn FnMut(&[u8]) -> Result<(), String>;
 
 /// Tasks that run side by side.
-#[doc(hidden)]
 pub struct Round {
     /// What every task is to do.
     pub order: Vec<u8>,
@@ -55,7 +52,6 @@ pub struct Round {
 }
 
 /// What the tasks of a round are given.
-#[doc(hidden)]
 pub enum Source {
     /// One block each.
     Blocks(Vec<Vec<u8>>),
@@ -65,25 +61,19 @@ pub enum Source {
 
 /// How the work is divided.
 #[derive(Clone, Copy, Debug)]
-#[doc(hidden)]
 pub struct Division {
     /// `None`: by the size of the inputs.
-    #[doc(hidden)]
     pub partitions: Option<usize>,
     /// A file of lines is read in ranges of this size.
-    #[doc(hidden)]
     pub split_bytes: u64,
     /// What can't be merged is computed from whole traces with about this many spans.
-    #[doc(hidden)]
     pub sample_spans: u64,
     /// Whether it follows from the memory of this machine, and not from options.
-    #[doc(hidden)]
     pub is_local: bool,
 }
 
 /// What a task produces.
 #[derive(Default)]
-#[doc(hidden)]
 pub struct Output {
     /// Each with its partition.
     pub blocks: Vec<(usize, Vec<u8>)>,
@@ -92,7 +82,6 @@ pub struct Output {
 }
 
 /// The options of a task, which must be those of the driver.
-#[doc(hidden)]
 pub enum Worker<'a> {
     Check(&'a CheckOptions),
     Analyze(&'a AnalyzeOptions),
@@ -109,7 +98,6 @@ impl Worker<'_> {
 }
 
 /// What a task is given.
-#[doc(hidden)]
 pub struct Task<'a> {
     /// Its number in the round; after the first round, its partition.
     pub number: usize,

@@ -29,7 +29,6 @@ const MAX_ATTEMPTS: usize = 16;
 ///
 /// # Errors
 /// Those of [`query`].
-#[doc(hidden)]
 pub fn query_inputs(
     inputs: &Inputs,
     options: &QueryOptions,

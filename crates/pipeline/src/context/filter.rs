@@ -331,7 +331,6 @@ impl Filter {
     }
 
     /// The traces that an analysis would select, whole and as they were recorded.
-    #[doc(hidden)]
     pub fn whole_traces(
         &self,
         recorded: &SpanStore,

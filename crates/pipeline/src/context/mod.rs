@@ -94,7 +94,6 @@ pub struct Context {
     /// The conditions of the last warning about any, which each side and each partition would repeat.
     warned_conditions: Arc<Mutex<Vec<String>>>,
     /// How many traces an analysis in memory lists, if the slowest few are not enough.
-    #[doc(hidden)]
     pub listed_traces: Option<usize>,
     /// What `[races]` says about the system, for the races that other verbs show.
     pub(super) isolation: Option<SqlIsolation>,
@@ -166,7 +165,6 @@ impl Context {
 
     /// The same context with what a configuration says about reading inputs, and about private values.
     #[must_use]
-    #[doc(hidden)]
     pub fn configured(mut self, loaded: &Loaded) -> Self {
         if let Some(races) = &loaded.config.races {
             self.isolation = races.isolation();
@@ -177,13 +175,11 @@ impl Context {
     }
 
     #[must_use]
-    #[doc(hidden)]
     pub fn with_privacy(self, privacy: Arc<Privacy>) -> Self {
         Self { privacy, ..self }
     }
 
     /// What the report hides. `privacy().stand_in(value)` is what it may show for a private value.
-    #[doc(hidden)]
     pub fn privacy(&self) -> &Privacy {
         &self.privacy
     }
@@ -212,26 +208,22 @@ impl Context {
 
     /// The same context, in which checks and analyses keep the histories and traces that the `html` page shows.
     #[must_use]
-    #[doc(hidden)]
     pub fn with_exhibits(&self) -> Self {
         Self { exhibits: Some(Arc::default()), glance: Arc::default(), ..self.clone() }
     }
 
     /// The same context for reports that do or do not show the tables of an overview.
     #[must_use]
-    #[doc(hidden)]
     pub fn with_tables(self, shows_tables: bool) -> Self {
         Self { shows_tables, ..self }
     }
 
     /// `routes` under `[spans]`.
-    #[doc(hidden)]
     pub fn routes(&self) -> &[String] {
         self.reading().spans.routes()
     }
 
     /// The default context, but with the routes of this one.
-    #[doc(hidden)]
     pub fn only_routes(&self) -> Self {
         Self::default().with_reading(|reading| reading.spans = self.reading().spans.clone())
     }
@@ -254,14 +246,12 @@ impl Context {
     }
 
     /// Hands over what was kept.
-    #[doc(hidden)]
     pub fn take_exhibits(&self) -> (Exhibits, Glance) {
         self.exhibits()
             .map(|mut exhibits| (std::mem::take(&mut *exhibits), std::mem::take(&mut *self.glance())))
             .unwrap_or_default()
     }
 
-    #[doc(hidden)]
     pub fn reading(&self) -> &Arc<ReadOptions> {
         &self.reading
     }

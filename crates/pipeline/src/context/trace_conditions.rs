@@ -64,7 +64,6 @@ impl Filter {
 
 /// The traces that conditions have selected. The default has all.
 #[derive(Default)]
-#[doc(hidden)]
 pub struct SelectedTraces {
     ids: Option<HashSet<u128>>,
     /// The trace id and the id of each span that certainly matches, which a page marks.
@@ -72,7 +71,6 @@ pub struct SelectedTraces {
 }
 
 impl SelectedTraces {
-    #[doc(hidden)]
     pub fn contains(&self, trace_id: u128) -> bool {
         self.ids.as_ref().is_none_or(|ids| ids.contains(&trace_id))
     }

@@ -7,7 +7,6 @@ use std::path::PathBuf;
 
 /// What `gate --run` knows about the histories of its command.
 #[derive(Default)]
-#[doc(hidden)]
 pub struct CommandHistories {
     /// Files that are not to be checked, because they are left from an earlier run.
     pub leftovers: BTreeSet<PathBuf>,
@@ -19,7 +18,6 @@ pub struct CommandHistories {
 
 /// The results of the assertions of recorders. Each has its test as its input.
 #[derive(Default)]
-#[doc(hidden)]
 pub struct AssertedHistories {
     pub passed: Vec<CheckResult>,
     /// These have failed the command, so no baseline and no suppression can accept them.

@@ -58,7 +58,6 @@ impl Plan {
     }
 
     /// Runs the plan with these sizes at which traces go to partitions, and this directory for them.
-    #[doc(hidden)]
     pub fn run_at(&self, inputs: &Inputs, spill: (Scale, &Path), context: &Context) -> Report {
         let (scale, folder) = spill;
         within_memory(Demand::Analysis, scale, context, |scale, context| {

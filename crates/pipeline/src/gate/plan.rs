@@ -46,10 +46,8 @@ pub struct Plan {
     /// Whether the report becomes the baseline.
     pub writes_baseline: bool,
     /// Its `since` and `until` select the requests to judge.
-    #[doc(hidden)]
     pub period: Filter,
     /// Whether the traces are those of a command that has ended.
-    #[doc(hidden)]
     pub is_of_finished_run: bool,
 }
 
@@ -85,7 +83,6 @@ impl Plan {
     }
 
     /// The same for a command that knows what to check, so that the file may have only suppressions.
-    #[doc(hidden)]
     pub fn for_command(loaded: Loaded) -> Result<Self, Vec<InputError>> {
         let mut errors = globs(&loaded);
         let ignore = valid(ignore_rules(&loaded), &mut errors);

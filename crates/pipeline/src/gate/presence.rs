@@ -22,7 +22,6 @@ pub(super) struct Presence {
 }
 
 /// Whether there is something to read, or to complain about.
-#[doc(hidden)]
 pub fn exists(place: &InputPlace) -> bool {
     match place {
         InputPlace::File { path, .. } => path.exists() || path.is_symlink() || place.backend().is_some(),

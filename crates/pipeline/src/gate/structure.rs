@@ -75,7 +75,6 @@ impl StructureCheck {
 }
 
 impl Plan {
-    #[doc(hidden)]
     pub fn structure_path(&self) -> PathBuf {
         self.loaded.folder().join(Expectation::STRUCTURE)
     }

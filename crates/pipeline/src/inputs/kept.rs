@@ -5,9 +5,7 @@ use std::collections::BTreeSet;
 use std::io::{self, ErrorKind, Write};
 use std::path::{Path, PathBuf};
 
-#[doc(hidden)]
 pub const DEFAULT_FOLDER: &str = "causet-gate";
-#[doc(hidden)]
 pub const STORE: &str = "traces";
 /// A line for each reason why the recorder or the receiver has lost spans.
 pub const LOSSES: &str = "lost.txt";
@@ -43,7 +41,6 @@ pub(crate) fn account_for_losses(input: &mut InputAccount, known_runs: &mut BTre
     }
 }
 
-#[doc(hidden)]
 pub fn losses_in(folder: &Path) -> BTreeSet<String> {
     let reasons = match std::fs::read_to_string(folder.join(LOSSES)) {
         Err(error) if error.kind() != ErrorKind::NotFound => format!("{LOSSES}: {error}"),
@@ -52,7 +49,6 @@ pub fn losses_in(folder: &Path) -> BTreeSet<String> {
     reasons.lines().map(|reason| format!("spans were lost: {reason}")).collect()
 }
 
-#[doc(hidden)]
 pub fn add_loss(folder: &Path, reason: &str) -> io::Result<()> {
     writeln!(std::fs::File::options().create(true).append(true).open(folder.join(LOSSES))?, "{reason}")
 }

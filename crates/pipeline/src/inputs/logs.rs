@@ -9,7 +9,6 @@ use std::collections::BTreeMap;
 
 impl Data {
     /// Records that are joined no longer count as ignored.
-    #[doc(hidden)]
     pub fn join_logs(&mut self, mut logs: SpanLogs, context: &Context) {
         let mut joined = 0;
         for (input, count) in self.spans.join_logs(&mut logs) {

@@ -26,7 +26,6 @@ const MAX_SHOWN_JOBS_IN_A_ROW: usize = 32;
 
 /// The sizes at which reading changes its method.
 #[derive(Clone, Copy, Debug)]
-#[doc(hidden)]
 pub struct Scale {
     /// Fewer spans are read whole, so that the report says how many traces there are.
     pub small_spans: u64,
@@ -45,7 +44,6 @@ pub struct Scale {
 }
 
 impl Scale {
-    #[doc(hidden)]
     pub fn of(context: &Context) -> Self {
         /// In an analysis, with all that is derived from it.
         const BYTES_PER_SPAN: u64 = 450;
@@ -421,7 +419,6 @@ fn estimated_spans(place: &InputPlace) -> u64 {
 
 /// Like [`read`](crate::read), but of large inputs the data may have only the traces that the filter needs. With `follows_links`, it
 /// also has the spans at the other ends of their links.
-#[doc(hidden)]
 pub fn read_selected(inputs: &Inputs, filter: &Filter, follows_links: bool, scale: Scale, context: &Context) -> Data {
     let catalog = filter.narrows().then(|| Catalog::of(inputs, &[], context)).flatten();
     let how = (inputs, scale.unlimited(), context);
@@ -432,7 +429,6 @@ pub fn read_selected(inputs: &Inputs, filter: &Filter, follows_links: bool, scal
 }
 
 /// The same, unless the filter leaves more spans than fit into memory, or says nothing about which to read.
-#[doc(hidden)]
 pub fn read_if_fitting(
     inputs: &Inputs,
     filter: &Filter,
@@ -445,7 +441,6 @@ pub fn read_if_fitting(
 }
 
 /// Whether all spans of the inputs fit into memory, or must be read at once anyway.
-#[doc(hidden)]
 pub fn fits(inputs: &Inputs, scale: Scale, context: &Context) -> bool {
     Catalog::of(inputs, &[], context).is_none_or(|catalog| catalog.excess((inputs, scale, context)).is_none())
 }

@@ -67,19 +67,16 @@ pub struct Data {
     /// Inputs that could not be read at all.
     pub errors: Vec<InputError>,
     /// One account for each stream of traces. Rotated files count as one stream, which has the name of the last file.
-    #[doc(hidden)]
     pub traces: Vec<InputAccount>,
     /// By the path of a history: the Jepsen run that it belongs to.
     pub(crate) origins: BTreeMap<String, Origin>,
     /// What the readers of histories assumed and warn about, each with the path of its input.
-    #[doc(hidden)]
     pub notes: Vec<(String, RemarkKind, String)>,
     /// For the path of a history: a result that was not recorded, and would be taken for null.
     pub(crate) unread: Vec<(String, Skip)>,
     /// By the path of a history: a read without a result, which is taken for null although it may mean something else.
     pub(crate) omitted_results: BTreeMap<String, causet_formats::OmittedResult>,
     /// The fields of all histories that their readers did not understand.
-    #[doc(hidden)]
     pub unread_fields: Vec<UnreadField>,
     /// The account of the only history, if it was merged from several.
     pub(crate) merged: Option<InputAccount>,
@@ -98,7 +95,6 @@ impl From<SpanStore> for Data {
 
 impl Data {
     /// A report for a command that contains only the account of the inputs.
-    #[doc(hidden)]
     pub fn report(&self, command: &str) -> Report {
         Report { inputs: self.accounts(), errors: self.errors.clone(), ..Report::new(command) }
     }

@@ -7,7 +7,6 @@ use flate2::write::GzEncoder;
 use std::io::{self, Write};
 use std::path::Path;
 
-#[doc(hidden)]
 pub enum ConvertedFile {
     Plain(OutputFile),
     Gzip(GzEncoder<OutputFile>),
@@ -16,7 +15,6 @@ pub enum ConvertedFile {
 
 impl ConvertedFile {
     /// The file is no more readable than these inputs.
-    #[doc(hidden)]
     pub fn create(path: &Path, inputs: &[InputPlace]) -> io::Result<Self> {
         let file = OutputFile::create_for(path, Readers::of_copy(inputs, path))?;
         Ok(match path.extension().unwrap_or_default().to_ascii_lowercase().to_str() {

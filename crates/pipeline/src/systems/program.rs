@@ -27,7 +27,6 @@ const NOT_REPEATED: &str =
     "the program is not deterministic: this seed failed in the search, but not when it was repeated";
 
 /// How a program is simulated.
-#[doc(hidden)]
 pub struct ProgramOptions {
     /// How long a failed run is minimized, if at all.
     pub shrink: Option<Duration>,
@@ -38,7 +37,6 @@ pub struct ProgramOptions {
 }
 
 /// The runs of a program.
-#[doc(hidden)]
 pub struct ProgramSimulation<'a> {
     program: &'static SimulatedProgram,
     options: ProgramOptions,

@@ -25,7 +25,6 @@ const PAUSES: [Duration; 3] = [Duration::from_millis(200), Duration::from_secs(1
 pub(crate) type Replayer<'a> = &'a dyn Fn(&RunSchedule, &Context) -> Result<Report, String>;
 
 /// A run with a violation.
-#[doc(hidden)]
 pub struct ViolatedRun<'a> {
     pub schedule: RunSchedule,
     /// When its schedule began, on the clock of its history.

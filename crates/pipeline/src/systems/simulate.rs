@@ -300,7 +300,6 @@ fn minimize(experiment: &Experiment, shrink: bool, context: &Context) -> Experim
 }
 
 /// The kinds of faults that the user has asked for.
-#[doc(hidden)]
 pub struct RequiredFaults {
     pub kinds: Vec<&'static str>,
     /// Whether the seed chooses the cluster and the load, as with `--hard`, so that only other seeds can help.
@@ -316,7 +315,6 @@ fn named_faults(experiment: &Experiment) -> RequiredFaults {
 }
 
 /// Makes the report of a run or a search inconclusive if one of these faults was never active.
-#[doc(hidden)]
 pub fn require_faults(report: &mut Report, experiment: &Experiment, required: &RequiredFaults) {
     // A violation needs no further fault, and shrinking removes those that it does not need.
     let faults = match &report.lab {

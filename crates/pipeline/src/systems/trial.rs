@@ -40,10 +40,8 @@ pub struct ClusterTest {
     /// The guarantee to check.
     pub guarantee: Guarantee,
     /// The check of [`Guarantee::Properties`], if it has more than a model and properties.
-    #[doc(hidden)]
     pub request: Option<CheckOptions>,
     /// Whether the user has left the properties to a default, so that a pass names a stronger one that fails.
-    #[doc(hidden)]
     pub tries_stronger: bool,
 }
 
@@ -108,7 +106,6 @@ impl ClusterTest {
     }
 
     /// Checks a run against the guarantee.
-    #[doc(hidden)]
     pub fn check(&self, run: Conducted, context: &Context) -> Report {
         let Conducted { performed, mut summary, mut failures, gap, caveats, claim: _claim, .. } = run;
         let history = self.trial.out.join(HISTORY_FILE).display().to_string();

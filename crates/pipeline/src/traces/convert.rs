@@ -146,7 +146,6 @@ fn write(
 }
 
 impl Data {
-    #[doc(hidden)]
     pub fn check_filterable(&self) -> Result<(), String> {
         let history = self.histories.first().map(|(input, _)| &self.inputs[*input].path);
         history.map_or(Ok(()), |path| Err(format!("{path} is a history, but filters select traces")))

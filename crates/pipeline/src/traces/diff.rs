@@ -19,7 +19,6 @@ use std::borrow::Cow;
 
 /// Which traces are compared, and what fails.
 #[derive(Clone, Debug, Default)]
-#[doc(hidden)]
 pub struct DiffOptions {
     /// Selects on both sides. In one input, its reference window is the base.
     pub filter: Filter,

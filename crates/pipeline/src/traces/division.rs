@@ -12,7 +12,6 @@ use std::collections::{BTreeMap, BTreeSet};
 
 /// An attribute, and the values that are compared.
 #[derive(Clone, Debug)]
-#[doc(hidden)]
 pub struct Division {
     pub key: String,
     /// Of the base and the head. `None`: the attribute must have two values, and the one that appears first is the base.

@@ -38,7 +38,6 @@ const TRACES: Choice = Choice { traces: 1_000, bytes: 10 << 20, latest: false };
 
 impl Context {
     /// Whether anything is collected.
-    #[doc(hidden)]
     pub fn has_page(&self) -> bool {
         self.exhibits().is_some()
     }
@@ -72,7 +71,6 @@ impl Context {
     }
 
     /// By span id, the attributes and exceptions in the first trace that was collected, perhaps with those of the resources.
-    #[doc(hidden)]
     pub fn exhibited_attributes(&self, with_resources: bool) -> BTreeMap<String, BTreeMap<String, String>> {
         let mut by_span = BTreeMap::new();
         let Some(exhibits) = self.exhibits() else { return by_span };

@@ -16,7 +16,6 @@ const SECOND: u64 = 1_000_000_000;
 /// Shorter traces are drawn at the bottom.
 const MIN_DURATION_NS: u64 = 1000;
 
-#[doc(hidden)]
 pub fn exhibit_glance(store: &SpanStore, analysis: &Analysis, privacy: &Privacy, glance: &mut Glance) {
     glance.plot = plot(&plotted_traces(store, |_| true, |_| true), analysis);
     glance.exceptions = exceptions(store, privacy);

@@ -33,7 +33,6 @@ pub enum TraceOrder {
 
 impl TraceOrder {
     /// The order with this name, or by this column.
-    #[doc(hidden)]
     pub fn named(name: &str) -> Result<Self, String> {
         clap::ValueEnum::from_str(name, true).map_err(|_| {
             "sort: traces are sorted by slowest, latest, duration, start, spans, errors, matches, trace or root; \
@@ -45,7 +44,6 @@ impl TraceOrder {
 
 /// The column of a [`TraceOrder`], in either direction.
 #[derive(Clone, Copy, PartialEq, Eq)]
-#[doc(hidden)]
 pub struct TraceSort {
     column: TraceOrder,
     ascends: bool,

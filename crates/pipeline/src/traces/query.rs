@@ -38,13 +38,10 @@ pub struct QueryOptions {
     /// `:asc` or `:desc` may follow. In a list of traces, it replaces the order of `traces`.
     pub sort: Option<String>,
     /// Whether groups come with the slowest of these traces.
-    #[doc(hidden)]
     pub with_example: bool,
     /// Whether the private values in the names of groups will be hidden. Only whole spans show which those are.
-    #[doc(hidden)]
     pub conceals_groups: bool,
     /// Only the groups that begin with one of these lists of values, as conditions compare them. Empty: all groups.
-    #[doc(hidden)]
     pub only_groups: Vec<Vec<Option<String>>>,
 }
 
@@ -53,7 +50,6 @@ type ParsedQuery = (Vec<Node>, Vec<SpanField>, Vec<AttributeMeasure>);
 
 impl QueryOptions {
     /// Parses the conditions and the fields, which needs no data.
-    #[doc(hidden)]
     pub fn parse(&self) -> Result<ParsedQuery, String> {
         if self.traces.is_some() && !(self.by.is_empty() && self.sums.is_empty() && self.percentiles.is_empty()) {
             return Err("--traces lists traces instead of groups; omit --by, --sum and --percentiles".to_owned());

@@ -24,7 +24,6 @@ pub struct RaceOptions {
     /// By how much the clocks of any two processes differ at most.
     pub clock_uncertainty: Option<Duration>,
     /// The level of the transactions that record none.
-    #[doc(hidden)]
     pub isolation: Option<SqlIsolation>,
 }
 
@@ -69,7 +68,6 @@ impl RaceOptions {
     }
 
     /// The options in `[races]`, if the configuration has that section.
-    #[doc(hidden)]
     pub fn configured(loaded: &Loaded) -> Option<Self> {
         let section = loaded.config.races.as_ref()?;
         Some(Self {

@@ -8,7 +8,6 @@ use serde_json::Value;
 use std::fmt::Write;
 
 /// The style sheet has this many colors.
-#[doc(hidden)]
 pub const MAX_LINES: usize = 6;
 const MAX_INTERVALS: u64 = 40;
 /// Groups by time take whole seconds.
@@ -17,7 +16,6 @@ const MIN_INTERVAL_NS: u64 = 1_000_000_000;
 const HEIGHT: f64 = 100.0;
 
 /// The length of an interval in the chart of a period of this length.
-#[doc(hidden)]
 pub fn interval_ns(period_ns: u64) -> u64 {
     ticks::round_length((period_ns / MAX_INTERVALS).max(MIN_INTERVAL_NS))
 }

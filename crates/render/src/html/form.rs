@@ -16,7 +16,6 @@ const BREAKDOWNS: [[&str; 2]; 6] = [
 
 /// The parameters of a search, as the user has typed them.
 #[derive(Default)]
-#[doc(hidden)]
 pub struct SearchForm {
     pub condition: String,
     pub since: String,

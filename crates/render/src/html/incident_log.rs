@@ -16,7 +16,6 @@ const MARGIN_NS: u64 = 60_000_000_000;
 
 /// The incidents that a collector has followed.
 #[derive(Clone, Copy, Default)]
-#[doc(hidden)]
 pub struct IncidentLog<'a> {
     /// The latest first.
     pub incidents: &'a [LiveIncident],

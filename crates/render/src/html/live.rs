@@ -1,6 +1,5 @@
 //! The pages of the collector: the same page as that of a report, with what only a running collector knows.
 
-#[doc(hidden)]
 pub use super::incident_log::IncidentLog;
 
 use super::chart::{Series, chart};
@@ -15,19 +14,16 @@ use causet_report::outcome::{Comparison, Report, TimeWindow};
 use causet_report::units::{counted, show_count as count, show_duration as duration};
 
 /// Seconds in the chart of rates.
-#[doc(hidden)]
 pub const SECONDS: usize = 120;
 /// Traces in the list that needs no script.
 const TRACES: usize = 20;
 
 /// The policy for the header of a response.
-#[doc(hidden)]
 pub fn policy() -> String {
     frame::policy().replace("form-action 'none'", "form-action 'self'") + "; connect-src 'self'; frame-ancestors 'none'"
 }
 
 /// What the live page has besides the report of its window.
-#[doc(hidden)]
 pub struct Situation<'a> {
     /// Empty if there is nothing to say yet.
     pub headline: &'a str,
@@ -43,7 +39,6 @@ pub struct Situation<'a> {
 }
 
 /// The content of the live page without its rates.
-#[doc(hidden)]
 pub fn content(report: &Report, situation: &Situation<'_>) -> String {
     let Situation { headline, caveats, log, one_in, endpoint, has_trace } = *situation;
     let caveats: String = caveats.iter().map(|text| format!("<p class=\"unknown\">{}</p>\n", prose(text))).collect();
@@ -114,14 +109,12 @@ fn waiting(headline: &str, caveats: &str, endpoint: &str, log: IncidentLog<'_>) 
 }
 
 /// The whole live page.
-#[doc(hidden)]
 pub fn page(rates: &str, content: &str) -> String {
     let forms = SearchForm::default().markup(false);
     frame::document("causet collect", &[&*forms, rates, content].concat(), Home::Server { follows: true })
 }
 
 /// The spans of each of the last seconds as bars, and the numbers of all spans, log records and operations.
-#[doc(hidden)]
 pub fn rates(rates: &[u64], [spans, logs, operations]: [u64; 3]) -> String {
     let most = rates.iter().copied().max().unwrap_or(0).max(1);
     let before = std::iter::repeat_n(None, SECONDS.saturating_sub(rates.len()));

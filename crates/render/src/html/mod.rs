@@ -22,14 +22,12 @@ mod incident_log;
 mod incidents;
 mod lanes;
 mod levels;
-#[doc(hidden)]
 pub mod live;
 mod live_run;
 mod pairs;
 mod parts;
 mod plot;
 mod race;
-#[doc(hidden)]
 pub mod search;
 mod selection;
 pub(super) mod svg;
@@ -87,7 +85,6 @@ struct Setting<'a> {
 
 /// An analysis does not check the operations that spans record, so its page must not sound like a pass of them.
 #[derive(Clone, Copy, Default, PartialEq, Eq)]
-#[doc(hidden)]
 pub enum Operations {
     #[default]
     Unchecked,

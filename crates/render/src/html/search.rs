@@ -1,10 +1,7 @@
 //! The pages on which a server searches its whole input. They are plain forms, so each result has an address.
 
-#[doc(hidden)]
 pub use super::Operations;
-#[doc(hidden)]
 pub use super::breakdown::{MAX_LINES, interval_ns};
-#[doc(hidden)]
 pub use super::form::SearchForm;
 
 use super::frame::{self, Home};
@@ -25,7 +22,6 @@ const MAX_WARNINGS: usize = 20;
 
 /// The names that conditions can use.
 #[derive(Default)]
-#[doc(hidden)]
 pub struct SearchTerms {
     pub services: BTreeSet<String>,
     pub attributes: BTreeSet<String>,

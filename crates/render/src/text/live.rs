@@ -6,7 +6,6 @@ use crate::{ndjson, onsets, tame};
 use causet_report::outcome::{Answer, CheckResult, IncidentEvent, IncidentNews, Report, SpanRef};
 
 /// A line for each error, violation, correction, summary of violations, finding, incident and root cause.
-#[doc(hidden)]
 pub fn news(report: &Report) -> String {
     let errors = report.errors.iter().map(|error| format!("error      {}", error.message));
     let findings = report.analysis.findings.iter().filter(|finding| !report.analysis.is_redundant(finding));
@@ -21,7 +20,6 @@ pub fn news(report: &Report) -> String {
 }
 
 /// The same as JSON objects: `error`, `incident` and `root-cause`, and the others as in `ndjson`.
-#[doc(hidden)]
 pub fn news_as_json(report: &Report) -> String {
     fn object(kind: &str, item: &impl serde::Serialize) -> String {
         let mut object = serde_json::to_value(item).expect("a report is plain data");

@@ -6,7 +6,6 @@ use anstyle::Style;
 use causet_report::outcome::{Closing, Report, Ruling};
 
 /// The end for a verdict without a report.
-#[doc(hidden)]
 pub fn last_line(ruling: &Ruling) -> Option<String> {
     let answer = ruling.answer()?;
     Some(lines(&ruling.closing()?, mark(answer), answer.id()))

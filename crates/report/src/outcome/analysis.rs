@@ -32,7 +32,6 @@ pub struct Analysis {
     pub root_causes: Vec<RootCause>,
     /// The traces that the first cause explains. Only the page shows them.
     #[serde(skip)]
-    #[doc(hidden)]
     pub affected: Option<super::AffectedTraces>,
     /// The traces that were compared to find root causes. If this is set and `root_causes` is empty, none of the calls that
     /// both have changed significantly.
@@ -82,13 +81,11 @@ impl Analysis {
     }
 
     /// Whether there was a comparison that can't pass, even if it has found no change.
-    #[doc(hidden)]
     pub fn has_inconclusive_comparison(&self) -> bool {
         self.coverage_of(Judge::Changes).is_some_and(|coverage| !coverage.is_sufficient())
     }
 
     /// The ids of the traces that the first cause explains, ascending; none if it is unlikely, or another has taken its place.
-    #[doc(hidden)]
     pub fn affected_traces(&self) -> &[u128] {
         let cause = self.root_causes.first().filter(|cause| cause.confidence > Confidence::Low);
         let impact = cause.and_then(|cause| cause.impact.as_ref());
@@ -113,7 +110,6 @@ impl Analysis {
     }
 
     /// The findings of outages, with which a report begins.
-    #[doc(hidden)]
     pub fn outages(&self) -> impl Iterator<Item = &Finding> {
         self.findings.iter().filter(|finding| finding.rule == Finding::OUTAGE)
     }
@@ -237,7 +233,6 @@ pub struct Tables {
     /// A span with the error that each of a few traces has. The JSON report omits it.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     #[schemars(skip)]
-    #[doc(hidden)]
     pub common_error: Option<SpanRef>,
     /// The number of spans whose outcome is undecided, if there are any. The JSON report omits it.
     #[serde(default, skip_serializing_if = "Option::is_none")]
@@ -247,7 +242,6 @@ pub struct Tables {
 
 /// The time that the requests with one root operation take. It has no counts, since it may be computed from a sample.
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
-#[doc(hidden)]
 pub struct RequestCost {
     pub service: String,
     pub operation: String,
@@ -262,7 +256,6 @@ pub struct RequestCost {
 
 /// An operation on the critical paths of one kind of request.
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
-#[doc(hidden)]
 pub struct RequestWait {
     pub service: String,
     pub operation: String,

@@ -82,13 +82,10 @@ pub struct Changes {
 
 impl Changes {
     /// The subject of the warning that everything is slower alike.
-    #[doc(hidden)]
     pub const TIMING: &str = "timing";
     /// With fewer traces in a group, even a drastic change of a few kinds of calls may not be significant.
-    #[doc(hidden)]
     pub const MIN_TRACES: u64 = 10;
 
-    #[doc(hidden)]
     pub fn has_too_few_traces(&self) -> bool {
         self.base.traces.min(self.head.traces) < Self::MIN_TRACES
     }
@@ -96,20 +93,17 @@ impl Changes {
 
 impl CallChange {
     /// Tells it from other calls whose spans have the same name.
-    #[doc(hidden)]
     pub fn name_work(&mut self, work: &str) {
         self.example.operation = Self::title_of(&self.operation, work);
     }
 
     /// The name of a span with its statement, route or task.
-    #[doc(hidden)]
     pub fn title_of(operation: &str, work: &str) -> String {
         let detail = work.strip_prefix(&format!("{operation} ")).filter(|rest| !rest.contains(' '));
         format!("{operation} [{}]", detail.unwrap_or(work))
     }
 
     /// The operation, with its work if that was named.
-    #[doc(hidden)]
     pub fn title(&self) -> &str {
         let has_work = self.example.operation.strip_prefix(&self.operation).is_some_and(|rest| rest.starts_with(" ["));
         if has_work { &self.example.operation } else { &self.operation }

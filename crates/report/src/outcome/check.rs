@@ -105,25 +105,21 @@ pub struct LevelAnswer {
 
 impl CheckResult {
     /// Whether the property holds for each key, while keys that equal timestamps connect are undecided together.
-    #[doc(hidden)]
     pub fn is_per_key(&self) -> bool {
         self.measures.iter().any(|measure| measure.name == PER_KEY)
     }
 
     /// Whether there are operations that may have happened, but none of them returned.
-    #[doc(hidden)]
     pub fn has_only_timeouts(&self) -> bool {
         self.operations > 0 && self.pending == self.operations
     }
 
     /// Whether it is unknown only because clock skew may explain each of its counterexamples.
-    #[doc(hidden)]
     pub fn suspects_skew(&self) -> bool {
         !self.counterexamples.is_empty() && self.counterexamples.iter().all(Violation::suspects_skew)
     }
 
     /// If it is unknown only because of a gap of which the recording shows no sign: what that gap would be.
-    #[doc(hidden)]
     pub fn suspicion(&self) -> Option<&'static str> {
         let mut steps = self.counterexamples.iter().flat_map(|example| &example.because);
         let silence = steps.any(|step| step.kind == SILENCE_STEP).then_some(SILENCE_SUSPECTED);
@@ -131,7 +127,6 @@ impl CheckResult {
     }
 
     /// Whether it is violated if the clocks are right. That decides which jobs it fails.
-    #[doc(hidden)]
     pub fn is_violated_as_recorded(&self) -> bool {
         self.answer == Answer::Violated || self.suspects_skew()
     }

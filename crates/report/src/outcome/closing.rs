@@ -11,7 +11,6 @@ const ROOM: usize = 88;
 
 /// The ground of a verdict, arranged for a reader. Each of its parts is in one of the fields.
 #[derive(Clone, Debug, PartialEq, Eq)]
-#[doc(hidden)]
 pub struct Closing {
     /// What was decided, as far as the sentence does not say it.
     pub covered: Option<String>,
@@ -41,7 +40,6 @@ impl Clause {
 
 impl Report {
     /// The end of the text report; `None` if the verdict has no ground. `addition` follows the result.
-    #[doc(hidden)]
     pub fn closing(&self, addition: Option<String>) -> Option<Closing> {
         let ruling = self.ruling();
         let failures = if ruling.answer()? == Answer::Violated { self.failures(&ruling) } else { Vec::new() };
@@ -110,7 +108,6 @@ fn share(coverage: &Coverage, failed: u64) -> Option<Clause> {
 
 impl Ruling {
     /// Like [`Report::closing`], for a verdict without a report.
-    #[doc(hidden)]
     pub fn closing(&self) -> Option<Closing> {
         self.arrange(Vec::new(), Vec::new())
     }

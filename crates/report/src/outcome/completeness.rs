@@ -5,7 +5,6 @@ use crate::units::counted;
 
 /// How much of the traces is there, the most first. What depends on the rest is unknown.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, PartialOrd, Ord)]
-#[doc(hidden)]
 pub enum Completeness {
     /// Nothing is known to be missing.
     #[default]
@@ -99,7 +98,6 @@ impl Report {
     }
 
     /// The message about spans that stand for an unknown number of others, if there are any.
-    #[doc(hidden)]
     pub fn unknown_weights(&self) -> Option<String> {
         let repair = self.repairs.iter().find(|repair| repair.id == Completeness::UNKNOWN_WEIGHT)?;
         Some(format!("in {}, {}, so any number of spans may be missing", counted(repair.spans, "span"), repair.summary))

@@ -9,7 +9,6 @@ use serde::{Serialize, Serializer};
 
 /// An anomaly as baselines and suppressions know it.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord)]
-#[doc(hidden)]
 pub struct AnomalyIds {
     pub current: String,
     /// The id that an earlier release gave it.
@@ -75,7 +74,6 @@ impl Violation {
     }
 
     /// The key that reports name. Of a group that listings join, that is the wrong one.
-    #[doc(hidden)]
     pub fn named_key(&self) -> Option<&Value> {
         match &self.wrong_keys[..] {
             [key] if self.partition.is_some() => Some(key),
@@ -83,7 +81,6 @@ impl Violation {
         }
     }
 
-    #[doc(hidden)]
     pub fn anomaly(&self) -> AnomalyIds {
         let former = self.because.iter().find_map(|step| Conclusion::former_id(&step.kind));
         let may_be_update = self.because.iter().any(|step| step.kind == Conclusion::OR_LOST_UPDATE);
@@ -92,7 +89,6 @@ impl Violation {
     }
 
     /// The steps to show below the conclusion, each with the number of cases that it is nested in. Context is marked at its operation.
-    #[doc(hidden)]
     pub fn steps(&self) -> impl Iterator<Item = (Reason, usize)> {
         let repeating = explain::repeating_step(&self.step_kinds());
         let is_mark = |step: &Reason| Conclusion::former_id(&step.kind).is_some() || step.kind == "context";
@@ -134,7 +130,6 @@ impl Violation {
     }
 
     /// Whether the argument is about transactions.
-    #[doc(hidden)]
     pub fn is_of_transactions(&self) -> bool {
         self.because.iter().any(|step| step.kind == "transaction")
     }

@@ -127,7 +127,6 @@ pub struct Coverage {
 
 impl Coverage {
     /// The state of operations that a comparison can't judge because they are new.
-    #[doc(hidden)]
     pub const ONLY_IN_HEAD: &str = "only in the head";
 
     /// A judge that has decided none of its units yet.
@@ -177,7 +176,6 @@ impl Coverage {
 
     /// Gives the omissions that `add` states a place in the last line itself, since a pass would mislead without them. That is
     /// not stored, so it is for a coverage that is derived when a report is shown.
-    #[doc(hidden)]
     pub fn stress(&mut self, add: impl FnOnce(&mut Self)) {
         let known = self.rest.len();
         add(self);

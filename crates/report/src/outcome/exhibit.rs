@@ -7,12 +7,10 @@ use serde::Serialize;
 use std::collections::{BTreeMap, BTreeSet};
 
 /// Keys and values as text.
-#[doc(hidden)]
 pub type Pairs = Vec<(String, String)>;
 
 /// The histories and traces behind a report.
 #[derive(Clone, Debug, Default, PartialEq)]
-#[doc(hidden)]
 pub struct Exhibits {
     pub histories: Vec<ShownHistory>,
     /// The most telling traces first.
@@ -25,7 +23,6 @@ pub struct Exhibits {
 
 /// A history, or the part of it around its counterexamples.
 #[derive(Clone, Debug, Default, PartialEq)]
-#[doc(hidden)]
 pub struct ShownHistory {
     /// The check and the input, as in the results.
     pub check: String,
@@ -46,7 +43,6 @@ pub struct ShownHistory {
 
 /// An operation of a history.
 #[derive(Clone, Debug, Default, PartialEq)]
-#[doc(hidden)]
 pub struct ShownOperation {
     /// Its index in the history.
     pub index: u32,
@@ -67,7 +63,6 @@ pub struct ShownOperation {
 
 impl ShownOperation {
     /// The recorded times of its call and its return.
-    #[doc(hidden)]
     pub fn times(&self) -> Option<(i64, Option<i64>)> {
         Some((self.call.time_ns?, self.ret.and_then(|ret| ret.time_ns)))
     }
@@ -75,7 +70,6 @@ impl ShownOperation {
 
 /// The position of an operation in a linearization, and the state after it.
 #[derive(Clone, Copy, Debug, PartialEq)]
-#[doc(hidden)]
 pub struct ShownStep {
     pub number: u32,
     pub state: ShownText,
@@ -83,19 +77,16 @@ pub struct ShownStep {
 
 /// The labels and states of a history in one string, since they are short and many.
 #[derive(Clone, Debug, Default, PartialEq)]
-#[doc(hidden)]
 pub struct ShownTexts(String);
 
 /// A range of [`ShownTexts`]. A page has far too few operations to exceed 32 bits.
 #[derive(Clone, Copy, Debug, Default, PartialEq)]
-#[doc(hidden)]
 pub struct ShownText {
     start: u32,
     end: u32,
 }
 
 impl ShownTexts {
-    #[doc(hidden)]
     #[inline]
     pub fn add(&mut self, text: &str) -> ShownText {
         let start = self.0.len() as u32;
@@ -103,7 +94,6 @@ impl ShownTexts {
         ShownText { start, end: self.0.len() as u32 }
     }
 
-    #[doc(hidden)]
     #[inline]
     pub fn get(&self, text: ShownText) -> &str {
         &self.0[text.start as usize..text.end as usize]
@@ -112,7 +102,6 @@ impl ShownTexts {
 
 /// A call or a return.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, PartialOrd, Ord)]
-#[doc(hidden)]
 pub struct ShownMoment {
     /// Its position in the order of all calls and returns.
     pub position: i64,
@@ -121,7 +110,6 @@ pub struct ShownMoment {
 
 /// An object of a history.
 #[derive(Clone, Debug, Default, PartialEq, Serialize)]
-#[doc(hidden)]
 pub struct ShownKey {
     /// Empty if the history has only one object.
     pub name: String,
@@ -133,7 +121,6 @@ pub struct ShownKey {
 
 /// A fault, placed among the calls and returns.
 #[derive(Clone, Debug, PartialEq)]
-#[doc(hidden)]
 pub struct ShownFault {
     pub window: FaultWindow,
     /// Its start and its end: the position of the last call or return before, and the share of the time until the next
@@ -143,7 +130,6 @@ pub struct ShownFault {
 
 impl ShownHistory {
     /// Replaces the operations, states, keys and processes by what `edit` makes of them.
-    #[doc(hidden)]
     pub fn edit_texts(&mut self, edit: &dyn Fn(&str) -> String) {
         let mut texts = ShownTexts::default();
         let labels = self.operations.iter_mut().map(|operation| &mut operation.label);
@@ -160,7 +146,6 @@ impl ShownHistory {
 
     /// Places faults among the operations. `times` gives the call and the return of an operation by the clock of the
     /// faults.
-    #[doc(hidden)]
     pub fn note_faults(
         &mut self,
         windows: &[FaultWindow],
@@ -189,7 +174,6 @@ impl ShownHistory {
 }
 
 /// Which `most` items of a sequence to keep: the marked ones and those nearest to them, or else the first ones.
-#[doc(hidden)]
 pub fn nearest_to_marks(marked: &[bool], most: usize) -> Vec<bool> {
     if marked.len() <= most {
         return vec![true; marked.len()];
@@ -213,7 +197,6 @@ pub fn nearest_to_marks(marked: &[bool], most: usize) -> Vec<bool> {
 
 /// A trace. Times are nanoseconds from its start.
 #[derive(Clone, Debug, Default, PartialEq, Serialize)]
-#[doc(hidden)]
 pub struct ShownTrace {
     pub id: String,
     /// Milliseconds since the Unix epoch; `None` if the trace has no wall-clock times.
@@ -233,7 +216,6 @@ pub struct ShownTrace {
 
 /// A span of a trace.
 #[derive(Clone, Debug, Default, PartialEq, Serialize)]
-#[doc(hidden)]
 pub struct ShownSpan {
     pub id: String,
     pub depth: u32,

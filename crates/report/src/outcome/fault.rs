@@ -31,7 +31,6 @@ pub struct FaultDuring {
 
 impl FaultWindow {
     /// The simulator's twin of a fault of real processes. Any other id is returned as it is.
-    #[doc(hidden)]
     pub fn simulated_kind(kind: &str) -> &str {
         match kind {
             "power-loss" | "restart" | "bit-rot" | "truncate" => "crash",

@@ -43,7 +43,6 @@ pub struct Extent {
 
 impl Filtered {
     /// Adds the account of other traces under the same filters.
-    #[doc(hidden)]
     pub fn add_traces(&mut self, other: Self) {
         let pairs = [
             (&mut self.read, other.read),

@@ -142,7 +142,6 @@ pub struct Gap {
 
 impl Coverage {
     /// The omissions that withhold the pass.
-    #[doc(hidden)]
     pub fn gaps(&self, place: &str) -> Vec<Gap> {
         let gaps = self.omissions().into_iter().filter_map(|omission| {
             let gap = Gap::new(omission.effect.answer()?, place, omission.detail.unwrap_or(omission.reason));

@@ -5,7 +5,6 @@ use std::collections::{BTreeMap, BTreeSet};
 
 /// It has no private values.
 #[derive(Clone, Debug, Default, PartialEq)]
-#[doc(hidden)]
 pub struct Glance {
     /// By the id of an exhibited trace: the service and the title of the span that handles its request.
     pub requests: BTreeMap<String, [String; 2]>,
@@ -27,7 +26,6 @@ pub struct Glance {
 
 /// The starts and durations of traces, counted in a grid, so that its size does not depend on their number.
 #[derive(Clone, Debug, PartialEq)]
-#[doc(hidden)]
 pub struct DurationPlot {
     pub starts_ns: std::ops::Range<u64>,
     /// This axis is logarithmic.
@@ -36,15 +34,12 @@ pub struct DurationPlot {
 }
 
 impl DurationPlot {
-    #[doc(hidden)]
     pub const COLUMNS: u32 = 200;
-    #[doc(hidden)]
     pub const ROWS: u32 = 80;
 }
 
 /// A place in a plot, counted from the earliest and the shortest trace.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
-#[doc(hidden)]
 pub struct PlotCell {
     pub is_selected: bool,
     pub has_failed: bool,
@@ -56,7 +51,6 @@ pub struct PlotCell {
 
 /// The traces in a cell of a plot.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-#[doc(hidden)]
 pub struct PlotDot {
     pub traces: u64,
     /// The lowest of their ids, which a click opens.
@@ -65,7 +59,6 @@ pub struct PlotDot {
 
 /// The slow or failed traces that a cause explains, whatever their root operation.
 #[derive(Clone, Debug, PartialEq)]
-#[doc(hidden)]
 pub struct AffectedTraces {
     /// That of the cause, by which it is recognized.
     pub impact: Impact,
@@ -75,7 +68,6 @@ pub struct AffectedTraces {
 
 /// The first groups of a query over time.
 #[derive(Clone, Debug, PartialEq)]
-#[doc(hidden)]
 pub struct Breakdown {
     /// From the start of the first interval to the end of the last.
     pub period_ns: std::ops::Range<u64>,
@@ -87,7 +79,6 @@ pub struct Breakdown {
 
 /// One group over time.
 #[derive(Clone, Debug, Default, PartialEq)]
-#[doc(hidden)]
 pub struct BreakdownLine {
     /// The values of its fields, without those of time.
     pub values: Vec<serde_json::Value>,
@@ -99,7 +90,6 @@ pub struct BreakdownLine {
 
 /// The exceptions of one type that were raised at one place of a service.
 #[derive(Clone, Debug, Default, PartialEq)]
-#[doc(hidden)]
 pub struct ExceptionGroup {
     pub type_name: String,
     /// Empty if no stack was recorded.
@@ -113,7 +103,6 @@ pub struct ExceptionGroup {
 
 impl ExceptionGroup {
     /// A stack stays whole unless it is huge. Then it loses its middle, because the line that raised is at one of its ends.
-    #[doc(hidden)]
     pub fn bounded(stack: String) -> String {
         const END_BYTES: usize = 16_000;
         if stack.len() <= 2 * END_BYTES {

@@ -87,7 +87,6 @@ pub struct Symptoms {
 
 /// What the search knows of a cause beyond its sentence. The list of incidents consumes it, so no printed report has it.
 #[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
-#[doc(hidden)]
 pub struct Footprint {
     /// Its periods with their harm, in order.
     pub episodes: Vec<Incident>,
@@ -111,7 +110,6 @@ impl Incident {
 }
 
 /// A time in which no call to a service succeeded.
-#[doc(hidden)]
 pub struct OutagePeriod {
     /// Without a cause. Its only symptom is the finding of the outage.
     pub incident: Incident,

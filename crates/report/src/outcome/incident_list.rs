@@ -39,7 +39,6 @@ impl Analysis {
     }
 
     /// Moves a cause that is going on above those that were over when it began. Each method ranks only its own causes.
-    #[doc(hidden)]
     pub fn put_current_cause_first(&mut self) {
         let causes = &mut self.root_causes;
         let Some(at) = causes.iter().position(|cause| cause.end_ns.is_none() && cause.confidence > Confidence::Low)
@@ -66,7 +65,6 @@ impl Analysis {
     }
 
     /// Lists the incidents, once the causes and the findings are final.
-    #[doc(hidden)]
     pub fn list_incidents(&mut self, outages: Vec<OutagePeriod>) {
         let footprints: Vec<Footprint> = self.root_causes.iter_mut().map(|cause| take(&mut cause.footprint)).collect();
         let likely = self.root_causes.iter().zip(&footprints).filter(|(cause, _)| cause.confidence > Confidence::Low);

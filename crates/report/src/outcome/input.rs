@@ -27,7 +27,6 @@ impl fmt::Display for InputError {
 pub const EMPTY_FOLDER: &str = "empty folder";
 
 /// The rule that ignores a Jepsen run that ended before its first operation. It never passes either.
-#[doc(hidden)]
 pub const EMPTY_RUN: &str = "jepsen run without a history";
 
 /// What became of an input.
@@ -75,7 +74,6 @@ impl InputAccount {
     }
 
     /// Whether it is a file that a store keeps beside its data.
-    #[doc(hidden)]
     pub fn is_marker(&self) -> bool {
         [".lock", ".archiving", ".causet-end", ".causet-journal", ".causet-incidents"]
             .iter()
@@ -83,7 +81,6 @@ impl InputAccount {
     }
 
     /// Whether it was ignored, and is none of the files that Causet itself writes beside its data.
-    #[doc(hidden)]
     pub fn is_passed_over(&self) -> bool {
         !matches!(self.ignored_by.as_deref(), None | Some("simulated run" | "recorded run")) && !self.is_marker()
     }

@@ -71,13 +71,11 @@ impl Issue {
     }
 
     /// Whether it depends on timing, so that a run without it does not show that it is fixed.
-    #[doc(hidden)]
     pub fn is_race(&self) -> bool {
         self.kind == "race"
     }
 
     /// Whether it is a race that only `provoke` can find again.
-    #[doc(hidden)]
     pub fn is_provoked(&self) -> bool {
         self.is_race() && PairOutcome::RACES.iter().any(|outcome| outcome.id() == self.rule)
     }

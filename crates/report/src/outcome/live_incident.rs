@@ -5,7 +5,6 @@ use serde::{Deserialize, Serialize};
 
 /// An incident with an identity. Its texts have no private values.
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
-#[doc(hidden)]
 pub struct LiveIncident {
     /// The same for its whole life, also after a restart of the collector.
     pub id: String,
@@ -26,7 +25,6 @@ pub struct LiveIncident {
 
 /// Whom a live incident blames, and for what.
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
-#[doc(hidden)]
 pub struct LiveSuspect {
     pub service: String,
     pub operation: Option<String>,
@@ -39,7 +37,6 @@ pub struct LiveSuspect {
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "snake_case")]
-#[doc(hidden)]
 pub enum IncidentStatus {
     Open,
     /// It was open when the collector stopped, and the traces since then are too few to tell.
@@ -52,7 +49,6 @@ pub enum IncidentStatus {
 /// Why a collector prints an incident.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize)]
 #[serde(rename_all = "snake_case")]
-#[doc(hidden)]
 pub enum IncidentEvent {
     Opened,
     /// Its cause is another one.
@@ -62,7 +58,6 @@ pub enum IncidentEvent {
 }
 
 #[derive(Clone, Debug, PartialEq, Serialize)]
-#[doc(hidden)]
 pub struct IncidentNews {
     pub event: IncidentEvent,
     #[serde(flatten)]

@@ -147,7 +147,6 @@ pub struct MessageCounts {
 impl Eq for MessageCounts {}
 
 impl MessageCounts {
-    #[doc(hidden)]
     pub fn new(clients: u64, servers: u64, operations: u64) -> Self {
         Self { clients, servers, servers_per_operation: (operations > 0).then(|| servers as f64 / operations as f64) }
     }

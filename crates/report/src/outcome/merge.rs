@@ -79,7 +79,6 @@ fn join<T: Serialize, K: Ord>(ours: &mut Vec<T>, theirs: Vec<T>, key: impl Fn(&T
 
 impl InputAccount {
     /// Adds the account of another part of the same input.
-    #[doc(hidden)]
     pub fn add(&mut self, other: &mut Self) -> bool {
         self.format = std::mem::take(&mut self.format).max(std::mem::take(&mut other.format));
         self.state = self.state.max(other.state);
@@ -125,7 +124,6 @@ impl Analysis {
 }
 
 impl Summary {
-    #[doc(hidden)]
     pub fn and(self, other: Self) -> Self {
         // The times of a part without spans are meaningless.
         match (self.spans, other.spans) {

@@ -63,16 +63,12 @@ pub use analysis::{
 pub use causet_checkers::Doubt;
 pub use change::{Aspect, CallChange, CallStats, ChangeKind, Changes, Distinction, Interval, Timeline, TraceGroup};
 pub use check::{CheckResult, Circumstances, LevelAnswer, Measured};
-#[doc(hidden)]
 pub use clocks::{Causality, ClockComparison, ClockEntry, ComparedSpan, Diagrams, EventClock, OrderClocks, SpaceTime};
-#[doc(hidden)]
 pub use closing::Closing;
-#[doc(hidden)]
 pub use completeness::Completeness;
 pub use conclusion::AnomalyIds;
 pub use conclusion::Headline;
 pub use coverage::{Coverage, Judge, Omission, OmissionEffect};
-#[doc(hidden)]
 pub use exhibit::{
     Exhibits, Pairs, ShownHistory, ShownKey, ShownMoment, ShownOperation, ShownSpan, ShownStep, ShownText, ShownTexts,
     ShownTrace, nearest_to_marks,
@@ -83,16 +79,12 @@ pub use filtered::{Extent, FilterFlag, Filtered};
 pub use finding::{Evidence, Finding, Severity};
 pub use fingerprint::{fingerprint, path_from};
 pub use gate::{Excuse, ExcuseKind, Expectation, ExpectationKind, Gap, Gate, Warning, detail_with_timeline};
-#[doc(hidden)]
 pub use glance::{AffectedTraces, Breakdown, BreakdownLine, DurationPlot, ExceptionGroup, Glance, PlotCell, PlotDot};
 pub use incident::{Culprit, HarmEffect, HarmUnit, Incident, IncidentHarm, Symptoms};
-#[doc(hidden)]
 pub use incident::{Footprint, OutagePeriod};
-#[doc(hidden)]
 pub use input::EMPTY_RUN;
 pub use input::{EMPTY_FOLDER, Ignored, InputAccount, InputError, InputState, Skip, Skipped};
 pub use issue::{Difference, Issue, distinct};
-#[doc(hidden)]
 pub use live_incident::{IncidentEvent, IncidentNews, IncidentStatus, LiveIncident, LiveSuspect};
 pub use live_run::{
     DiskChange, ErrorCount, FaultCoverage, LiveRun, LogLine, MessageCounts, RunCoverage, RunInterval, ScheduleSize,
@@ -113,7 +105,6 @@ pub use remarks::{Remark, RemarkKind, Repair, TimedEvent};
 pub use report::Report;
 pub use root_cause::{Comparison, Confidence, Impact, RootCause, TimeWindow};
 pub use ruling::{Leniency, Ruling};
-#[doc(hidden)]
 pub use servers::{CoordinatedOperation, ServerAccount, ServerFault, ServerLane, Tenure};
 pub use simulation::{
     ExhaustiveRun, FaultSummary, LabReport, MutantRow, RunFailure, ScriptRun, ScriptStep, SeedFailure, SeedSearch,
@@ -123,7 +114,6 @@ pub use span::{Place, Position, SpanRef};
 pub use test_change::{TestChange, TestChangeKind};
 pub use unread::{UnreadField, UnreadKind};
 pub use value::OperationValue;
-#[doc(hidden)]
 pub use verdicts::Uncertainty;
 pub use violation::{OperationStatus, Reason, ViolatingOperation, Violation};
 pub use waterfall::PathStep;

@@ -60,13 +60,11 @@ pub struct Step {
 
 impl Step {
     /// The edge from an event to one whose recorded vector clock is greater.
-    #[doc(hidden)]
     pub const RECORDED_CLOCK: &str = "recorded-clock";
 }
 
 impl Evidenced {
     /// Whether the path needs the vector clocks that the spans recorded.
-    #[doc(hidden)]
     pub fn needs_recorded_clocks(&self) -> bool {
         self.path.iter().any(|step| step.edge == Step::RECORDED_CLOCK)
     }
@@ -74,7 +72,6 @@ impl Evidenced {
 
 impl Pair {
     /// Whether only the vector clocks that the spans recorded show the relation.
-    #[doc(hidden)]
     pub fn needs_recorded_clocks(&self) -> bool {
         self.facts.iter().any(Evidenced::needs_recorded_clocks)
     }

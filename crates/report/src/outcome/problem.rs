@@ -7,7 +7,6 @@ use super::{
 
 /// Something that is wrong or undecided, with its effect on the run.
 #[derive(Clone, Copy, Debug)]
-#[doc(hidden)]
 pub struct Problem<'a> {
     /// The details.
     pub source: Source<'a>,
@@ -21,7 +20,6 @@ pub struct Problem<'a> {
 
 /// The part of a report that a problem comes from.
 #[derive(Clone, Copy, Debug)]
-#[doc(hidden)]
 pub enum Source<'a> {
     /// A check without counterexamples.
     Check(&'a CheckResult),
@@ -62,7 +60,6 @@ impl Source<'_> {
 
 /// How a problem affects the verdict of the run.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-#[doc(hidden)]
 pub enum Weight<'a> {
     /// It fails the run.
     Counts,

@@ -66,7 +66,6 @@ words!(PairOutcome: WrongData = "wrong-data", Error = "error", Serializable = "s
 
 impl PairOutcome {
     /// The outcomes that are races. Their ids are the rules in a baseline and in `[[suppress]]`.
-    #[doc(hidden)]
     pub const RACES: [Self; 3] = [Self::WrongData, Self::Error, Self::WrongResponse];
 }
 
@@ -190,13 +189,11 @@ pub struct PairCoverage {
 
 impl ProvokedPair {
     /// Whether it has a race in a test that is only counted, unless `-v` or `--fail-on` asks for it.
-    #[doc(hidden)]
     pub fn is_minor(&self) -> bool {
         self.race.as_ref().is_some_and(|race| !race.lines.is_empty()) && self.severity < Some(Severity::High)
     }
 
     /// `POST /orders/7, twice at once`, or `POST /pay with POST /cancel`.
-    #[doc(hidden)]
     pub fn title(&self) -> String {
         let [first, second] = &self.requests;
         let [first_position, second_position] = self.positions;

@@ -25,11 +25,9 @@ pub struct QueryRow {
 
 impl QueryRow {
     /// The key in [`Filtered::rows`](super::Filtered::rows) for the rows that a limit omitted.
-    #[doc(hidden)]
     pub const TABLE: &str = "groups";
 
     /// The values of these fields.
-    #[doc(hidden)]
     pub fn values<'a>(&'a self, names: &'a [String]) -> impl Iterator<Item = &'a Value> {
         names.iter().map(|name| self.fields.get(name).unwrap_or(&Value::Null))
     }
@@ -62,11 +60,9 @@ pub struct MatchingTrace {
 
 impl MatchingTrace {
     /// The key in [`Filtered::rows`](super::Filtered::rows) for the traces that a limit omitted.
-    #[doc(hidden)]
     pub const TABLE: &str = "traces";
 
     /// The service with the title, or else with the operation.
-    #[doc(hidden)]
     pub fn heading(&self) -> String {
         format!("{} {}", self.service, self.title.as_ref().unwrap_or(&self.operation))
     }

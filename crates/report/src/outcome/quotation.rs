@@ -8,7 +8,6 @@ use std::fmt;
 
 /// A value that may be sensitive.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
-#[doc(hidden)]
 pub struct Quotation {
     /// The attribute, whose name decides what is redacted. Without one, all of the value is.
     pub attribute: Option<String>,

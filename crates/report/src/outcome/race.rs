@@ -105,7 +105,6 @@ impl RaceKind {
         }
     }
 
-    #[doc(hidden)]
     pub fn summary(self) -> &'static str {
         match self {
             Self::LostUpdate => "a request overwrote a change that it had not seen",
@@ -127,7 +126,6 @@ impl RaceKind {
     }
 
     /// The usual way to prevent it, in SQL or in Redis.
-    #[doc(hidden)]
     pub fn remedy(self, in_redis: bool) -> &'static str {
         match self {
             Self::LostUpdate | Self::CheckThenUpdate | Self::WriteSkew | Self::StaleRead | Self::ActedTwice
@@ -212,7 +210,6 @@ words!(MissingFact: Commit = "commit", RowCount = "row-count", Row = "row", Key 
 
 impl MissingFact {
     /// What is unknown, and how to record or settle it.
-    #[doc(hidden)]
     pub fn advice(self) -> &'static str {
         match self {
             Self::Commit => {
@@ -255,7 +252,6 @@ pub struct RaceExample {
 
 impl RaceExample {
     /// The name of the request at a position.
-    #[doc(hidden)]
     pub fn label(position: usize) -> String {
         ('A'..='Z').nth(position).map_or_else(|| format!("R{}", position + 1), String::from)
     }
@@ -339,7 +335,6 @@ pub struct UnexaminedStatement {
 
 impl Race {
     /// `lost update on accounts.balance: POST /deposit with itself, 12 times`.
-    #[doc(hidden)]
     pub fn title(&self) -> String {
         let columns = match &self.columns[..] {
             [] => String::new(),
@@ -363,7 +358,6 @@ impl Race {
     }
 
     /// What happened, in one sentence.
-    #[doc(hidden)]
     pub fn summary(&self) -> String {
         match self.certainty {
             Certainty::Predicted => {
@@ -381,7 +375,6 @@ impl Race {
     }
 
     /// Its effect on the verdict; a prediction has none.
-    #[doc(hidden)]
     pub fn answer(&self) -> Option<Answer> {
         match self.certainty {
             Certainty::Observed => Some(Answer::Violated),

@@ -51,7 +51,6 @@ impl Expectation {
 }
 
 impl RaceCoverage {
-    #[doc(hidden)]
     pub fn sentence(&self) -> String {
         format!(
             "examined {} of {} on {}; {} of the requests overlapped",

@@ -41,7 +41,6 @@ pub struct Remark {
     /// The settled question or the limit that it is about, if a checker made it.
     #[serde(default, skip_serializing_if = "Option::is_none", with = "DoubtId")]
     #[schemars(with = "Option<DoubtId>")]
-    #[doc(hidden)]
     pub cause: Option<Doubt>,
 }
 

@@ -79,7 +79,6 @@ pub struct Report {
     pub has_overlapping_writes: bool,
     /// What has just happened to the incidents of a collector.
     #[serde(skip)]
-    #[doc(hidden)]
     pub incident_news: Vec<IncidentNews>,
     /// What only the `html` page shows.
     #[serde(skip)]
@@ -124,7 +123,6 @@ pub struct Report {
 
 impl Report {
     /// The ids of the anomalies by the fingerprint of their violation. All anomalies of one key share it.
-    #[doc(hidden)]
     pub fn anomalies(&self) -> BTreeMap<String, BTreeSet<AnomalyIds>> {
         let mut anomalies: BTreeMap<String, BTreeSet<AnomalyIds>> = BTreeMap::new();
         for example in self.results.iter().flat_map(|result| &result.counterexamples) {
@@ -173,21 +171,18 @@ impl Report {
     }
 
     /// The report as JSON. Other crates call this, so that the serializer is compiled once.
-    #[doc(hidden)]
     #[inline(never)]
     pub fn to_json(&self) -> serde_json::Value {
         serde_json::to_value(self).expect("a report is plain data")
     }
 
     /// The same as indented text.
-    #[doc(hidden)]
     #[inline(never)]
     pub fn to_pretty_json(&self) -> String {
         serde_json::to_string_pretty(self).expect("a report is plain data")
     }
 
     /// Takes over the fields that JSON does not have, from the report of which this is an edited copy.
-    #[doc(hidden)]
     pub fn take_unserialized(&mut self, original: &mut Self) {
         self.has_overlapping_writes = original.has_overlapping_writes;
         self.incident_news = std::mem::take(&mut original.incident_news);
@@ -226,7 +221,6 @@ impl Report {
 
 impl Why {
     /// Like [`Report::with_edited_texts`].
-    #[doc(hidden)]
     #[inline(never)]
     pub fn with_edited_texts(&self, edit: &dyn Fn(&mut serde_json::Value) -> bool) -> Option<Self> {
         edited(serde_json::to_value(self).expect("a report is plain data"), edit)

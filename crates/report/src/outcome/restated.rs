@@ -7,13 +7,11 @@ use super::{Analysis, Finding, ServerFault};
 
 impl ServerFault {
     /// The title of its findings, and the reason of its cause.
-    #[doc(hidden)]
     pub fn statement(&self) -> String {
         format!("{}: {}", self.title, self.observation)
     }
 
     /// Whether a finding reports this fault. Fingerprints can't tell, since repeated faults share one.
-    #[doc(hidden)]
     pub fn is_stated_by(&self, finding: &Finding) -> bool {
         finding.since_ns == Some(self.start_ns) && finding.title == self.statement()
     }
@@ -21,7 +19,6 @@ impl ServerFault {
 
 impl Finding {
     /// Whether this is the finding of a server's fault, and `other` reports that fault as a cause.
-    #[doc(hidden)]
     pub fn is_restated_by(&self, other: &Self) -> bool {
         other.rule == Self::CAUSE && self.is_fault(&other.title, other.since_ns)
     }
@@ -33,7 +30,6 @@ impl Finding {
 
 impl Analysis {
     /// Whether a list of findings can omit this one: it can fail no run, and the finding of a cause says the same.
-    #[doc(hidden)]
     pub fn is_redundant(&self, finding: &Finding) -> bool {
         finding.is_informational && self.findings.iter().any(|other| finding.is_restated_by(other))
     }

@@ -45,7 +45,6 @@ pub struct RootCause {
     pub end_ns: Option<u64>,
     #[serde(default, skip_serializing_if = "Footprint::is_empty")]
     #[schemars(skip)]
-    #[doc(hidden)]
     pub footprint: Footprint,
     /// The slow or failed traces that it explains.
     #[serde(default)]
@@ -61,13 +60,10 @@ pub struct RootCause {
 
 impl RootCause {
     /// The name of the evidence that says how many seconds it lasted. Only a cause that is over has it.
-    #[doc(hidden)]
     pub const LASTED: &str = "lasted";
     /// The name of the evidence that counts very slow calls, where they are too few to prove a change.
-    #[doc(hidden)]
     pub const OUTLIERS: &str = "outliers";
     /// The fault of a service that is not slower, but asks for more or is asked for more.
-    #[doc(hidden)]
     pub const MORE_WORK: &str = "more-work";
 }
 
@@ -120,7 +116,6 @@ pub struct Comparison {
 
 impl Comparison {
     /// Fewer traces are not searched for a period with an incident.
-    #[doc(hidden)]
     pub const MIN_SEARCHED_TRACES: u64 = 20;
 }
 
@@ -153,19 +148,16 @@ impl TimeWindow {
 
 impl RootCause {
     /// Whether a finding is an outage, and this is its cause.
-    #[doc(hidden)]
     pub fn reports_outage(&self, finding: &Finding) -> bool {
         finding.rule == Finding::OUTAGE && finding.title == self.reason
     }
 
     /// The fingerprint of the finding that reports it under a rule.
-    #[doc(hidden)]
     pub fn fingerprint(&self, rule: &str) -> String {
         super::fingerprint(&[rule, &self.service, self.instance.as_deref().unwrap_or_default()])
     }
 
     /// The same if a better cause has that fingerprint: another incident of the same service.
-    #[doc(hidden)]
     pub fn fingerprint_of_operation(&self) -> String {
         let [operation, fault] = [&self.operation, &self.fault].map(|part| part.as_deref().unwrap_or_default());
         super::fingerprint(&[&self.fingerprint(Finding::CAUSE), operation, fault])

@@ -124,13 +124,11 @@ impl Report {
     }
 
     /// Whether the race of a pair fails the run, unless it is accepted. By default, only those of high severity do.
-    #[doc(hidden)]
     pub fn counts_pair(&self, pair: &ProvokedPair) -> bool {
         self.weigh_pair(pair, &mut Entries(self.expectations().iter().collect())).entry.is_some()
     }
 
     /// The entries that say how many tests were compared.
-    #[doc(hidden)]
     pub fn test_totals(&self) -> impl Iterator<Item = &Expectation> {
         self.expectations().iter().filter(|entry| entry.kind == ExpectationKind::Tests)
     }

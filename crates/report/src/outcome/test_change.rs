@@ -49,7 +49,6 @@ pub enum TestChangeKind {
 
 impl TestChangeKind {
     /// `None` unless it may be a change for the worse.
-    #[doc(hidden)]
     pub fn severity(self) -> Option<Severity> {
         match self {
             Self::Other => None,

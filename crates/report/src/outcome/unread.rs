@@ -43,7 +43,6 @@ pub enum UnreadKind {
 
 impl UnreadField {
     /// The names of some fields, for a sentence.
-    #[doc(hidden)]
     pub fn names<'a>(fields: impl IntoIterator<Item = &'a Self>) -> String {
         let names: BTreeSet<&str> = fields.into_iter().map(|field| &*field.field).collect();
         let named: Vec<String> = names.iter().take(MAX_NAMED).map(|name| format!("`{name}`")).collect();
@@ -55,7 +54,6 @@ impl UnreadField {
     }
 
     /// The sentence that these fields do not matter; `None` if there are none.
-    #[doc(hidden)]
     pub fn irrelevant(fields: &[&Self]) -> Option<String> {
         let first = fields.first()?;
         let verb = if fields.iter().all(|other| other.field == first.field) { "does" } else { "do" };
@@ -64,7 +62,6 @@ impl UnreadField {
 
     /// The lines from which a user chooses those that are true of these fields, each under a comment by `describe`. Only
     /// `most` fields get lines of their own: those that are likeliest to matter.
-    #[doc(hidden)]
     pub fn choices(fields: &[&Self], most: usize, describe: impl Fn(&Self) -> String) -> Vec<String> {
         let mut ranked: Vec<&Self> = Vec::new();
         for kind in [UnreadKind::Suspect, UnreadKind::Guessed, UnreadKind::Plain, UnreadKind::Harmless] {

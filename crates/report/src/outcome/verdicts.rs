@@ -8,7 +8,6 @@ use causet_checkers::verdict::{Cause, CauseKind};
 
 /// Why a verdict is withheld.
 #[derive(Clone, Debug)]
-#[doc(hidden)]
 pub struct Uncertainty {
     pub cause: Unknown,
     pub doubt: Option<Doubt>,
@@ -65,7 +64,6 @@ impl KeyedExample for Violation {
 
 impl LevelAnswer {
     /// Makes the verdict on the level unknown.
-    #[doc(hidden)]
     pub fn withhold(&mut self) {
         self.answer = Answer::Unknown;
         self.is_limit = false;
@@ -73,7 +71,6 @@ impl LevelAnswer {
     }
 }
 
-#[doc(hidden)]
 impl CheckResult {
     /// Whether it holds, or is violated if the clocks are right.
     pub fn is_definite(&self) -> bool {

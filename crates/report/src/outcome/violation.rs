@@ -47,7 +47,6 @@ pub struct Violation {
 
 impl Violation {
     /// The keys whose results are wrong, as in `key "a"` or `keys "a" and "b"`; `None` if the history has only one object.
-    #[doc(hidden)]
     pub fn keys_in_words(&self) -> Option<String> {
         match &self.wrong_keys[..] {
             [] => Some(format!("key {}", self.partition.as_ref()?)),
@@ -59,7 +58,6 @@ impl Violation {
     }
 
     /// Whether a small difference between the clocks of hosts explains it.
-    #[doc(hidden)]
     pub fn suspects_skew(&self) -> bool {
         self.because.iter().any(|step| step.kind == SKEW_STEP)
     }
@@ -144,7 +142,6 @@ pub struct ViolatingOperation {
 
 impl ViolatingOperation {
     /// The operation at an index of a history, without its place.
-    #[doc(hidden)]
     pub fn of(history: &History, at: usize) -> Self {
         let op = history.operation(at as u32);
         let closed = |time: i64| (time != OPEN).then_some(time);
@@ -170,7 +167,6 @@ impl ViolatingOperation {
     }
 
     /// The operation as text, if its model has better words than its function and values.
-    #[doc(hidden)]
     pub fn own_words(&self) -> Option<String> {
         let status = match self.status {
             OperationStatus::Ok => Status::Ok,

@@ -58,7 +58,6 @@ impl Waterfall {
     }
 
     /// By row: whether it failed although none of its children did.
-    #[doc(hidden)]
     pub fn error_origins(&self) -> Vec<bool> {
         let mut is_origin: Vec<bool> = self.rows.iter().map(|row| row.error).collect();
         for (row, parent) in self.rows.iter().zip(self.parents()) {
@@ -71,7 +70,6 @@ impl Waterfall {
 
     /// By row: whether it is among `limit` rows that tell most. These are the spans in which errors began and those that take
     /// a tenth of the critical path, with their ancestors; then those with as much self time beside the path; then the first ones.
-    #[doc(hidden)]
     pub fn telling_rows(&self, limit: usize) -> Vec<bool> {
         let rows = &self.rows;
         let parents = self.parents();

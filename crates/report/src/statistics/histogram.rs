@@ -86,7 +86,6 @@ impl Histogram {
     }
 
     /// The mean and the number of the values in each bucket, ascending.
-    #[doc(hidden)]
     pub fn buckets(&self) -> impl Iterator<Item = (u64, u64)> {
         self.buckets.iter().map(|(place, bucket)| (bucket.mean(*place), bucket.count))
     }

@@ -6,7 +6,6 @@ mod histogram;
 mod significance;
 
 pub use histogram::Histogram;
-#[doc(hidden)]
 pub use significance::chance_of_rise;
 pub use significance::{dominance, two_sided};
 
@@ -43,7 +42,6 @@ pub fn quantiles<const N: usize>(values: &mut [u64], ascending: [f64; N]) -> [u6
 }
 
 /// The smallest of some ascending values up to which they have at least the share `q` of all weight.
-#[doc(hidden)]
 #[inline]
 pub fn weighted_quantile(ascending: &[(u64, f64)], q: f64) -> Option<u64> {
     let mut missing = q * ascending.iter().map(|(_, weight)| weight).sum::<f64>() * (1.0 - f64::EPSILON);
@@ -74,14 +72,12 @@ pub fn covered(intervals: &mut [(u64, u64)]) -> u64 {
 }
 
 /// A hash of a text that is the same in all runs.
-#[doc(hidden)]
 #[inline]
 pub fn hashed(text: &str) -> u64 {
     mixed(text.bytes().fold(1, |hash: u64, byte| hash.wrapping_mul(257).wrapping_add(u64::from(byte))))
 }
 
 /// The greatest number of intervals that overlap. O(n log n).
-#[doc(hidden)]
 pub fn at_once(intervals: impl Iterator<Item = (u64, u64)>) -> usize {
     let (mut starts, mut ends): (Vec<u64>, Vec<u64>) = intervals.unzip();
     starts.sort_unstable();
@@ -123,7 +119,6 @@ pub fn mixed(value: u64) -> u64 {
 }
 
 /// FNV-1a of 64 bits (Fowler, Noll, Vo). Seeds and fingerprints depend on it, so it never changes.
-#[doc(hidden)]
 pub fn fnv1a(bytes: impl Iterator<Item = u8>) -> u64 {
     bytes.fold(0xcbf2_9ce4_8422_2325, |hash, byte| (hash ^ u64::from(byte)).wrapping_mul(0x0000_0100_0000_01b3))
 }

@@ -21,7 +21,6 @@ pub fn two_sided(z: f64) -> f64 {
 
 /// The probability that a share rises at least this much by chance (Fisher's exact test). Each sample is the number of
 /// affected observations, and of all. 1 if the share did not rise.
-#[doc(hidden)]
 pub fn chance_of_rise(before: (u64, u64), now: (u64, u64)) -> f64 {
     if u128::from(now.0) * u128::from(before.1) <= u128::from(before.0) * u128::from(now.1) {
         return 1.0;

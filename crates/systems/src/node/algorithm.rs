@@ -45,7 +45,6 @@ pub struct SystemInfo {
     pub last_read: fn(&Value) -> Option<ClientOperation>,
     /// For systems whose clients retry nothing: the operation to call after those reads, until there is none. It exercises what
     /// has only failed so far, by chance.
-    #[doc(hidden)]
     pub last_attempt: fn(&[Performed]) -> Option<ClientOperation>,
     /// How the nodes maintain their logical clocks; only known bugs change this.
     pub clock_rules: fn(Option<&'static Mutant>) -> ClockRules,
@@ -137,7 +136,6 @@ pub enum Allowed {
 
 impl SystemInfo {
     /// Whether real servers of this system can join and leave.
-    #[doc(hidden)]
     pub fn serves_membership_changes(&self) -> bool {
         matches!(self.entry.id, "raft" | "cache")
     }
@@ -354,18 +352,15 @@ pub fn broken(invariant: &'static str, detail: String) -> Result<(), Broken> {
 }
 
 /// In [`SystemInfo::roles`]: the servers name their roles only when they run.
-#[doc(hidden)]
 pub const ANY_ROLE: &str = "*";
 
 /// The invariant that every system has: no step panics.
 pub const PANIC: &str = "panic";
 
 /// A user's program does not start, hangs, or breaks its protocol. This travels among the broken invariants, but is no violation.
-#[doc(hidden)]
 pub const PROTOCOL_ERROR: &str = "node-protocol-error";
 
 /// The option of a system that may rely on connections; see `System::has_fifo_links`.
-#[doc(hidden)]
 pub const LINKS: SystemOption = SystemOption {
     name: "links",
     summary: "whether messages between nodes may be reordered, be duplicated, and reach a later incarnation",
@@ -395,7 +390,6 @@ pub trait Watch<S>: Send + 'static {
     }
 
     /// Visits the earlier steps that this check, and each one inside it, can cite in a violation.
-    #[doc(hidden)]
     fn precedents(&mut self, _visit: &mut dyn FnMut(&mut super::Precedents)) {}
 
     /// What the running servers still have to do before they have settled, for example a server that has not caught up.

@@ -11,7 +11,6 @@ const EVENTUAL: &str = "eventual";
 
 /// A [`Declaration`] that owns its texts.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
-#[doc(hidden)]
 pub struct Declared {
     level: Option<String>,
     promise: Option<String>,

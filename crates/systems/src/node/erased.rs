@@ -18,7 +18,6 @@ pub trait AnyNode: Send {
     fn step(&mut self, input: &HostInput, hand: Hand<'_>, out: &mut Vec<Effect<Bytes, Bytes>>) -> bool;
 
     /// Processes one input, with the content of the node's database, and also collects the checkpoints that the process offers.
-    #[doc(hidden)]
     fn step_with_checkpoints(
         &mut self,
         input: &HostInput,
@@ -31,7 +30,6 @@ pub trait AnyNode: Send {
     }
 
     /// The [`PANIC`](super::PANIC) or the protocol error with which the last step has ended the run.
-    #[doc(hidden)]
     fn take_failure(&mut self) -> Option<Broken> {
         None
     }
@@ -48,7 +46,6 @@ pub trait AnyNode: Send {
     }
 
     /// See [`Process::log_status`].
-    #[doc(hidden)]
     fn log_status(&self) -> Option<LogStatus> {
         None
     }
@@ -60,11 +57,9 @@ pub trait AnyNode: Send {
     fn describe(&self, frame: &[u8], whole: bool) -> (&'static str, String);
 
     /// Adds the values of clients that the frame of a message carries.
-    #[doc(hidden)]
     fn find_in_message(&self, _frame: &[u8], _values: &mut Values) {}
 
     /// The same for the frame of a record.
-    #[doc(hidden)]
     fn find_in_record(&self, _frame: &[u8], _values: &mut Values) {}
 }
 
@@ -74,33 +69,27 @@ pub trait AnyWatch: Send {
     fn after(&mut self, node: NodeId, server: &dyn AnyNode, notes: &[&Note]) -> Result<(), Broken>;
 
     /// The same as [`AnyWatch::after`], with the true time of the step.
-    #[doc(hidden)]
     fn after_at(&mut self, _true_ns: u64, node: NodeId, server: &dyn AnyNode, notes: &[&Note]) -> Result<(), Broken> {
         self.after(node, server, notes)
     }
 
     /// Checks a server that is running when a complete run ends.
-    #[doc(hidden)]
     fn at_end(&mut self, _node: NodeId, _server: &dyn AnyNode) -> Result<(), Broken> {
         Ok(())
     }
 
     /// Another invariant that the last check found violated.
-    #[doc(hidden)]
     fn next_violation(&mut self) -> Option<Broken> {
         None
     }
 
     /// The time of the faults is over.
-    #[doc(hidden)]
     fn faults_ended(&mut self) {}
 
     /// A server is about to start, and a fault has destroyed some of its durable data.
-    #[doc(hidden)]
     fn data_destroyed(&mut self, _node: NodeId) {}
 
     /// See [`Watch::precedents`].
-    #[doc(hidden)]
     fn precedents(&mut self, _visit: &mut dyn FnMut(&mut super::Precedents)) {}
 
     /// See [`Watch::unsettled`].
@@ -126,49 +115,40 @@ pub trait System: Send + Sync {
         &[]
     }
     /// The executable and its arguments, if the servers are a user's program.
-    #[doc(hidden)]
     fn command(&self) -> Option<&[String]> {
         None
     }
     /// A fresh copy, if the nodes of a run share state.
-    #[doc(hidden)]
     fn for_one_run(&self) -> Option<Box<dyn System>> {
         None
     }
     /// Whether a client repeats a request until it has a response. If not, no single operation has to succeed, so liveness
     /// means that every key can be read in the end.
-    #[doc(hidden)]
     fn clients_retry(&self) -> bool {
         true
     }
     /// Whether servers recognize a client's request that arrives twice. If not, the network does not duplicate those.
-    #[doc(hidden)]
     fn recognizes_repeated_requests(&self) -> bool {
         true
     }
     /// Whether messages between servers arrive in order, at most once, and only at the incarnation that was running when
     /// they were sent.
-    #[doc(hidden)]
     fn has_fifo_links(&self, _options: &[(String, String)]) -> bool {
         false
     }
     /// Whether a run goes on after a server has panicked.
-    #[doc(hidden)]
     fn survives_panics(&self) -> bool {
         true
     }
     /// Whether the watch has anything to check.
-    #[doc(hidden)]
     fn has_invariants(&self) -> bool {
         true
     }
     /// Whether steps are so slow that a search has few seeds. Its runs are then shorter, and have more faults.
-    #[doc(hidden)]
     fn has_slow_steps(&self) -> bool {
         false
     }
     /// Whether the triggers count writes and responses, so that removing an operation moves the triggered faults.
-    #[doc(hidden)]
     fn triggers_count_operations(&self) -> bool {
         false
     }
@@ -284,7 +264,6 @@ impl<P: Process> AnyNode for P {
 
 /// The records of a log before the first unreadable one. A crash damages only data that was not durable yet, so damage before
 /// the durable end of the log means that data was lost: then there is no result.
-#[doc(hidden)]
 pub fn recover<R: DeserializeOwned>(log: &[u8], durable: usize) -> Option<Vec<R>> {
     let (mut records, mut at) = (Vec::new(), 0);
     while at < log.len() {

@@ -43,7 +43,6 @@ pub trait Environment {
     /// Offers a shorter form of a log, after the writes of the same step.
     fn checkpoint(&mut self, _checkpoint: LogCheckpoint) {}
     /// What is in the database of a server that has one, the first time that it is asked for.
-    #[doc(hidden)]
     fn take_stored_state(&mut self) -> Option<StoredState> {
         None
     }
@@ -171,7 +170,6 @@ pub struct Observed {
 
 impl Observed {
     /// The protocol error of a program that has ended the run.
-    #[doc(hidden)]
     pub fn abort(&self) -> Option<&Broken> {
         self.broken.iter().map(|(broken, ..)| broken).find(|broken| broken.invariant == PROTOCOL_ERROR)
     }

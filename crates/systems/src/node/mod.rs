@@ -34,9 +34,7 @@ pub mod envelope;
 mod erased;
 mod guard;
 mod history;
-#[doc(hidden)]
 pub mod host;
-#[doc(hidden)]
 mod host_input;
 mod ids;
 mod log_status;
@@ -49,7 +47,6 @@ pub mod record;
 mod values;
 
 pub(crate) use algorithm::COLOCATED;
-#[doc(hidden)]
 pub use algorithm::{ANY_ROLE, LINKS, PROTOCOL_ERROR};
 pub use algorithm::{
     Algorithm, Allowed, Broken, Draw, Mutant, NoWatch, PANIC, Promise, Setup, SystemInfo, SystemOption, Watch,
@@ -57,14 +54,12 @@ pub use algorithm::{
 };
 pub use clocks::{ClockRules, NodeClocks, Stamp, merge};
 pub use codec::Bytes;
-#[doc(hidden)]
 pub use declared::Declared;
 pub(crate) use effects::checkpoint::LogCheckpoint;
 #[cfg(feature = "serve")]
 pub(crate) use effects::checkpoint::Urgency;
 pub use effects::{Barrier, Effect, Effects, Field, Hand, NodeInput, Note, Process, Recovered, SpanToken, Timer};
 pub use effects::{Carries, Part};
-#[doc(hidden)]
 pub use erased::recover;
 pub use erased::{AnyNode, AnyWatch, System};
 pub use guard::{guarded, is_guarded};
@@ -73,11 +68,9 @@ pub use ids::{Cluster, NodeId, NodeName, Role};
 pub(crate) use log_status::{LogRole, LogStatus};
 pub(crate) use nested::carries;
 pub use operation::{ClientOperation, Response};
-#[doc(hidden)]
 pub use precedents::{Precedent, Precedents};
 pub use quorum::{Quorum, majority};
 pub use random::Random;
-#[doc(hidden)]
 pub use values::Values;
 
 /// A millisecond in the unit of all times, the nanosecond.

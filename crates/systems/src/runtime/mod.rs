@@ -14,7 +14,6 @@ mod commands;
 mod disk;
 mod engine;
 mod export;
-#[doc(hidden)]
 pub mod fuzzing;
 mod handshake;
 mod http;
@@ -32,7 +31,6 @@ mod otlp_variables;
 mod peers;
 mod pipelined;
 mod replies;
-#[doc(hidden)]
 pub mod resp;
 mod roster;
 mod secret;
@@ -47,9 +45,7 @@ mod transactions;
 mod wal;
 
 pub use options::{ServeOptions, SpanTarget};
-#[doc(hidden)]
 pub use otlp::OtlpProtocol;
-#[doc(hidden)]
 pub use otlp_variables::OtlpVariables;
 pub use storage::Storage;
 pub use tasks::{MapReduceProgram, ShellProgram, WordCount};

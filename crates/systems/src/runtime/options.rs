@@ -86,7 +86,6 @@ pub struct ServeOptions {
     /// Where it serves `/metrics` for Prometheus, as `HOST:PORT`.
     pub metrics: Option<String>,
     /// For `cache`: where it serves its HTTP API, as `HOST:PORT`.
-    #[doc(hidden)]
     pub http: Option<String>,
     /// Options of the system; the same on all servers.
     pub options: Vec<(String, String)>,
@@ -97,16 +96,12 @@ pub struct ServeOptions {
     /// Where spans go; without any target, none are made.
     pub spans: Vec<SpanTarget>,
     /// How spans travel to a receiver of OTLP.
-    #[doc(hidden)]
     pub otlp_protocol: OtlpProtocol,
     /// How long one request to that receiver may take.
-    #[doc(hidden)]
     pub otlp_timeout: Duration,
     /// Whether those requests are compressed with gzip.
-    #[doc(hidden)]
     pub otlp_gzip: bool,
     /// Further attributes of the resource of each span.
-    #[doc(hidden)]
     pub resource_attributes: Vec<(String, String)>,
     /// The share of the traces that is kept, above 0 and at most 1.
     pub sample: f64,

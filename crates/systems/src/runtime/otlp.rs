@@ -40,7 +40,6 @@ const RESOURCE_EXHAUSTED: u32 = 8;
 
 /// How spans travel to a receiver.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-#[doc(hidden)]
 pub enum OtlpProtocol {
     Http,
     Grpc,

@@ -13,7 +13,6 @@ use std::time::Duration;
 const LONGEST_TIMEOUT: Duration = Duration::from_millis(i32::MAX as u64);
 
 /// What the environment says about the export of spans.
-#[doc(hidden)]
 pub struct OtlpVariables {
     pub protocol: OtlpProtocol,
     pub headers: Vec<(String, String)>,

@@ -98,7 +98,6 @@ pub(super) fn request(bytes: &[u8], most: usize) -> Result<Option<Parsed>, Strin
 
 /// A reply.
 #[derive(Debug, PartialEq, Eq)]
-#[doc(hidden)]
 pub enum Frame {
     Status(&'static str),
     /// A code in capitals, and a text.
@@ -111,13 +110,11 @@ pub enum Frame {
 }
 
 impl Frame {
-    #[doc(hidden)]
     pub fn text(text: &str) -> Self {
         Self::Bytes(text.into())
     }
 
     /// Appends the reply in a version of the protocol.
-    #[doc(hidden)]
     pub fn write(&self, version: u8, to: &mut Vec<u8>) {
         // Writing to memory does not fail.
         let _ = match self {

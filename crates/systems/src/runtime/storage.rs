@@ -16,7 +16,6 @@ pub enum Storage {
 
 impl Storage {
     /// Rejects a system or a seeded bug that does not work with this storage.
-    #[doc(hidden)]
     pub fn check(self, about: &SystemInfo, mutant: Option<&Mutant>) -> Result<(), String> {
         // A user's own system may have the same name.
         let is_system = |id| algorithms::by_id(id).is_some_and(|system| std::ptr::eq(system.about(), about));

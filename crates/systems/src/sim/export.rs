@@ -18,7 +18,6 @@ impl Recorder {
     }
 
     /// The same with what is declared about the operations, by the ids of their spans.
-    #[doc(hidden)]
     pub fn export_declared(
         &self,
         system: &str,

@@ -32,7 +32,6 @@ const DEEPEST: usize = 1000;
 
 /// Whose the failures and the times of a store are.
 #[derive(Clone, Debug, Default)]
-#[doc(hidden)]
 pub struct Account {
     /// The visits and calls, if there are other spans.
     reduced: Option<Box<Family>>,
@@ -48,7 +47,6 @@ pub struct Account {
 
 impl Family {
     /// The account of the store that this is about, computed once. O(n log n) in the traces with errors.
-    #[doc(hidden)]
     #[inline]
     pub fn account(&self, store: &SpanStore) -> &Account {
         self.account.get_or_init(|| {
@@ -68,21 +66,18 @@ impl Family {
     }
 
     /// The visits and calls of this family, without the spans inside of processes. The account is about these.
-    #[doc(hidden)]
     #[inline]
     pub fn reduced(&self, store: &SpanStore) -> &Self {
         self.account(store).reduced.as_deref().unwrap_or(self)
     }
 
     /// The children of a span.
-    #[doc(hidden)]
     #[inline]
     pub fn children_of<'a>(&self, span: StoredSpan<'a>) -> impl Iterator<Item = StoredSpan<'a>> + Clone {
         self.children(span.index()).iter().map(move |&child| span.store().span(child as usize))
     }
 
     /// A span and its ancestors.
-    #[doc(hidden)]
     #[inline]
     pub fn upwards<'a>(&self, span: StoredSpan<'a>) -> impl Iterator<Item = StoredSpan<'a>> {
         std::iter::successors(Some(span), |span| Some(span.store().span(self.parent(span.index())?)))
@@ -157,7 +152,6 @@ impl Account {
 
     /// Whether anything shows that a span ended at a deadline: its error, that of a caller, or its round duration. A handler that
     /// crashes also ends before its calls do.
-    #[doc(hidden)]
     pub fn shows_deadline(&self, calls: &Family, failures: &Failures, span: StoredSpan<'_>) -> bool {
         let callers = calls.upwards(span).take(FAR);
         let mut errors = callers.flat_map(|span| [Some(span), self.inner_error(span)]).flatten();

@@ -28,7 +28,6 @@ const OTHERS: [&str; 16] = [
 ];
 
 /// The attributes that measure work.
-#[doc(hidden)]
 pub struct Amounts<'a> {
     attributes: Projection<'a>,
     family: &'a Family,

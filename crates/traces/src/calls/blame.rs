@@ -14,7 +14,6 @@ use std::collections::BTreeMap;
 
 /// Why a span has an error, with the position of the span that explains it.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-#[doc(hidden)]
 pub enum Because {
     /// This call of it failed.
     Call(usize),

@@ -9,7 +9,6 @@ pub(super) const FAR: usize = 32;
 
 /// A call or a message from one process to another.
 #[derive(Clone, Copy)]
-#[doc(hidden)]
 pub struct Call<'a> {
     /// A client or producer span; without one, whichever span made the call.
     pub caller: StoredSpan<'a>,
@@ -19,7 +18,6 @@ pub struct Call<'a> {
 /// What one call shows of the two clocks, in nanoseconds. A call reaches the callee after it was sent, and its response
 /// arrives after it was sent (R. Cristian, 1989).
 #[derive(Clone, Copy)]
-#[doc(hidden)]
 pub struct SkewBounds {
     /// The callee's clock is at most this far ahead of the caller's.
     pub most: i64,
@@ -36,7 +34,6 @@ impl<'a> Call<'a> {
     }
 
     /// The calls of a store, in the order of their callees.
-    #[doc(hidden)]
     pub fn all(store: &'a SpanStore, family: &Family) -> impl Iterator<Item = Self> {
         store.iter().filter_map(|callee| Self::to(callee, family))
     }

@@ -37,7 +37,6 @@ const PEER_KEYS: &[&[&str]] = &[semconv::REMOTE_ADDRESS, semconv::REMOTE_PORT];
 impl SpanStore {
     /// The classes of the spans, computed once. O(spans).
     #[inline]
-    #[doc(hidden)]
     pub fn classes(&self) -> &Classes {
         self.classes.get_or_init(|| classify(self))
     }
@@ -76,7 +75,6 @@ fn classify(store: &SpanStore) -> Classes {
 }
 
 /// A value for each class, indexed by span.
-#[doc(hidden)]
 pub struct PerClass<'a, T> {
     classes: &'a Classes,
     values: Vec<T>,

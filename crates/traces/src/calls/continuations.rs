@@ -29,7 +29,6 @@ const NO_JOB: u32 = u32::MAX;
 
 /// The jobs of a store. All numbers are positions of spans, and a job has that of its handler.
 #[derive(Clone, Debug)]
-#[doc(hidden)]
 pub struct Continuations {
     /// By span.
     job_of: Vec<u32>,
@@ -70,7 +69,6 @@ impl LostLinks {
 
 impl Family {
     /// The jobs of the store, computed once; `None` if no span links to a message. O(spans + links).
-    #[doc(hidden)]
     pub fn continuations(&self, store: &SpanStore) -> Option<&Continuations> {
         self.continuations.get_or_init(|| Continuations::new(store, self).map(Box::new)).as_deref()
     }
@@ -81,7 +79,6 @@ impl Family {
     }
 
     /// The messages that handlers link to.
-    #[doc(hidden)]
     pub fn linked_messages<'a>(&'a self, store: &'a SpanStore) -> impl Iterator<Item = Call<'a>> {
         let all = self.continuations(store).into_iter();
         let messages = all.flat_map(move |all| store.iter().flat_map(move |handler| all.messages(handler)));
@@ -89,13 +86,11 @@ impl Family {
     }
 
     /// The last message that a span handles: the others of a batch also waited until that was complete.
-    #[doc(hidden)]
     pub fn last_message<'a>(&self, handler: StoredSpan<'a>) -> Option<Call<'a>> {
         self.continuations(handler.store())?.messages(handler).max_by_key(|message| message.caller.start())
     }
 
     /// The sender of that message, or without any link, the one whose message has the same id.
-    #[doc(hidden)]
     pub fn linked_sender<'a>(&self, handler: StoredSpan<'a>) -> Option<StoredSpan<'a>> {
         if handler.links().len() == 0 {
             return self.linked(handler).next();
@@ -296,7 +291,6 @@ fn is_step_of_batch(family: &Family, call: StoredSpan<'_>) -> bool {
 
 /// The work that can't be followed, because one of its ends is not recorded. The counts of partitions merge.
 #[derive(Clone, Copy, Debug, Default, Serialize, Deserialize)]
-#[doc(hidden)]
 pub struct LooseEnds {
     lost_links: LostLinks,
     unhandled_messages: u64,

@@ -49,7 +49,6 @@ impl Peers {
 }
 
 /// The last IPv4 address with a port in an error message. Socket libraries name the local end first, if at all.
-#[doc(hidden)]
 pub fn remote_address(message: &str) -> Option<Ipv4Addr> {
     let words = message.split(|letter: char| !letter.is_ascii_digit() && !".:".contains(letter));
     let address = |word: &str| {

@@ -10,7 +10,6 @@ use foldhash::HashMap;
 
 /// What came before the handling of a message.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-#[doc(hidden)]
 pub enum Attempt {
     /// It waited in a queue.
     First,
@@ -22,7 +21,6 @@ pub enum Attempt {
 
 /// A message that was handled.
 #[derive(Clone, Copy, Debug)]
-#[doc(hidden)]
 pub struct Delivery {
     /// The position of the span.
     pub sender: u32,
@@ -40,7 +38,6 @@ struct Message<'a> {
 
 impl Family {
     /// The message that a span handles, if the times of its two ends can be compared.
-    #[doc(hidden)]
     #[inline]
     pub fn delivery(&self, handler: StoredSpan<'_>) -> Option<Delivery> {
         self.deliveries.get_or_init(|| deliveries(handler.store(), self)).get(&(handler.index() as u32)).copied()

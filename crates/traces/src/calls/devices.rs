@@ -27,19 +27,16 @@ const APART_NS: i64 = 100_000_000;
 
 /// The resources of a store that are such devices.
 #[derive(Clone, Debug, Default)]
-#[doc(hidden)]
 pub struct Devices(FixedBitSet);
 
 impl Family {
     /// The devices of the store that this is about, computed once. O(n log n).
-    #[doc(hidden)]
     pub fn devices(&self, store: &SpanStore) -> &Devices {
         self.devices.get_or_init(|| Devices::new(store, self))
     }
 
     /// The clock that timed a span. Devices without an instance all have one name, so only a trace is known to have one clock.
     #[inline]
-    #[doc(hidden)]
     pub fn clock(&self, span: StoredSpan<'_>) -> ClockId {
         let clock = span.process_identity().clock;
         let is_anonymous_device = span.process().1 == Sym::EMPTY && self.devices(span.store()).has(span);

@@ -11,7 +11,6 @@ const SERVICES: [&[&str]; 4] = [semconv::PEER_SERVICE, semconv::DB_SYSTEM, semco
 
 /// The server that a client or producer span names.
 #[derive(Clone, Debug, PartialEq, Eq)]
-#[doc(hidden)]
 pub struct Endpoint {
     /// With its port. A name stands for the host of a loopback address, as in all reports.
     pub address: String,
@@ -21,7 +20,6 @@ pub struct Endpoint {
 
 impl Family {
     /// `None` for a span that names no server. The spans of a class have the same.
-    #[doc(hidden)]
     pub fn endpoint(&self, span: StoredSpan<'_>) -> Option<Endpoint> {
         if !matches!(span.kind(), SpanKind::Client | SpanKind::Producer) {
             return None;

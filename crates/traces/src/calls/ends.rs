@@ -9,13 +9,11 @@ use fixedbitset::FixedBitSet;
 impl Family {
     /// Whether a visit or call failed, at whichever end that is recorded.
     #[inline]
-    #[doc(hidden)]
     pub fn has_failed(&self, span: StoredSpan<'_>) -> bool {
         self.failed_ends(span.store()).contains(span.index())
     }
 
     /// The positions of those spans, and of the inner spans that failed; computed once. O(calls beside errors).
-    #[doc(hidden)]
     #[inline]
     pub fn failed_ends(&self, store: &SpanStore) -> &FixedBitSet {
         self.failed.get_or_init(|| {
@@ -39,7 +37,6 @@ impl Family {
 
     /// The visit that gives a client span its name and outcome: its last one, unless that took longer than the client waited.
     /// This implies no order; [`Family::reply`] decides whether the reply arrived.
-    #[doc(hidden)]
     #[inline]
     pub fn answer<'a>(&self, client: StoredSpan<'a>) -> Option<StoredSpan<'a>> {
         if self.kind(client) != SpanKind::Client {

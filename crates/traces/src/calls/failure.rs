@@ -108,7 +108,6 @@ impl Failures {
     }
 
     /// The response code of a span in words, unless it means success.
-    #[doc(hidden)]
     pub fn error_code(&self, span: StoredSpan<'_>) -> Option<String> {
         self.codes.describe_error(span)
     }
@@ -138,7 +137,6 @@ impl Failures {
     }
 
     /// Whether the code of a span says that it ran out of time: HTTP 504, or gRPC's `DEADLINE_EXCEEDED`.
-    #[doc(hidden)]
     pub fn is_deadline(&self, span: StoredSpan<'_>) -> bool {
         self.has_code(span, 504, 4)
     }
@@ -148,36 +146,30 @@ impl Failures {
         self.has_code(span, 499, 1)
     }
 
-    #[doc(hidden)]
     pub fn has_http_code(&self, span: StoredSpan<'_>) -> bool {
         self.http_codes(span).any(|code| code >= 100)
     }
 
-    #[doc(hidden)]
     pub fn is_http_not_found(&self, span: StoredSpan<'_>) -> bool {
         self.http_codes(span).any(|code| code == 404)
     }
 
     /// HTTP 404, or gRPC's `NOT_FOUND`.
-    #[doc(hidden)]
     pub fn is_not_found(&self, span: StoredSpan<'_>) -> bool {
         self.has_code(span, 404, 5)
     }
 
     /// HTTP 400, or gRPC's `INVALID_ARGUMENT`: the request is wrong whatever the state of the server is.
-    #[doc(hidden)]
     pub fn is_invalid_request(&self, span: StoredSpan<'_>) -> bool {
         self.has_code(span, 400, 3)
     }
 
     /// Whether the response has an HTTP status of 4xx, which is no failure of a server.
-    #[doc(hidden)]
     pub fn is_client_error(&self, span: StoredSpan<'_>) -> bool {
         self.http_codes(span).any(|code| (400..500).contains(&code))
     }
 
     /// Whether an error shows that the server works: it has refused a request that was wrong, or that conflicted with another.
-    #[doc(hidden)]
     pub fn is_refusal(&self, span: StoredSpan<'_>) -> bool {
         // The classes of SQLSTATE for bad data, constraints, rollbacks and syntax.
         let is_of_statement = |code: Any| {
@@ -191,7 +183,6 @@ impl Failures {
     }
 
     /// Whether the error is a proper response to a wrong request, which no retry would change.
-    #[doc(hidden)]
     pub fn is_rejection(&self, span: StoredSpan<'_>) -> bool {
         self.http_codes(span).any(|code| (400..500).contains(&code) && ![408, 409, 423, 425, 429, 499].contains(&code))
             || self.is_not_found(span)
@@ -212,7 +203,6 @@ impl Failures {
     }
 
     /// The HTTP status of a span, under each name that it has.
-    #[doc(hidden)]
     pub fn http_codes(&self, span: StoredSpan<'_>) -> impl Iterator<Item = i64> {
         self.codes.of(span, Protocol::Http).filter_map(move |code| span.store().integer(code))
     }
@@ -235,7 +225,6 @@ impl Failures {
 
     /// Why a span failed: the message of its status, and unless that says the same, its last exception or else the error
     /// that it logged; without any of these, its `error.type`. May be empty.
-    #[doc(hidden)]
     pub fn reason<'a>(&self, span: StoredSpan<'a>) -> Cow<'a, str> {
         let store = span.store();
         let status = match (span.status_message(), self.grpc_message.and_then(|key| span.attribute(key))) {
@@ -262,7 +251,6 @@ impl Failures {
 
     /// Whether a span only records that its parent read the request or sent the response, as in Python's ASGI servers. It
     /// repeats the outcome of its parent, so that it is no failure of its own.
-    #[doc(hidden)]
     pub fn is_echo(&self, span: StoredSpan<'_>) -> bool {
         self.echo.is_some_and(|key| span.kind() == SpanKind::Internal && span.attribute(key).is_some())
     }
@@ -301,7 +289,6 @@ impl Failures {
 impl StoredSpan<'_> {
     /// [`Failures::has_failed`], which is computed once for all spans of the store.
     #[inline]
-    #[doc(hidden)]
     pub fn has_failed(self) -> bool {
         self.store().failed_spans().contains(self.index())
     }
@@ -310,7 +297,6 @@ impl StoredSpan<'_> {
 impl SpanStore {
     /// The positions of the spans that failed.
     #[inline]
-    #[doc(hidden)]
     pub fn failed_spans(&self) -> &FixedBitSet {
         self.failed.get_or_init(|| {
             let failures = Failures::new(self);

@@ -67,7 +67,6 @@ impl Family {
 
     /// Whether a span is omitted from this family, because it is no visit and no call.
     #[inline]
-    #[doc(hidden)]
     pub fn is_inner(&self, span: StoredSpan<'_>) -> bool {
         self.inner.contains(span.index())
     }
@@ -84,13 +83,11 @@ impl Family {
     }
 
     /// The spans that name a parent which is not in the store, or is part of a cycle.
-    #[doc(hidden)]
     pub fn orphans<'a>(&self, store: &'a SpanStore) -> impl Iterator<Item = StoredSpan<'a>> {
         self.tops(store).filter(|span| span.parent() != 0)
     }
 
     /// Whether a span names itself or a descendant as its parent.
-    #[doc(hidden)]
     pub fn is_circular(&self, span: StoredSpan<'_>) -> bool {
         self.circular.binary_search(&(span.index() as u32)).is_ok()
     }

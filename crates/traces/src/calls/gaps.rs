@@ -20,7 +20,6 @@ pub use causet_report::outcome::WaitKind as Gap;
 
 /// A part of a span's time: a gap, or else its own work.
 #[derive(Clone, Copy, Debug)]
-#[doc(hidden)]
 pub struct Stretch {
     /// The position of the span that it belongs to.
     pub owner: usize,
@@ -39,12 +38,10 @@ impl Stretch {
 
 /// By the position of the span that waits: its gaps, in order and without overlaps. A visit also has those of its inner spans.
 #[derive(Clone, Debug, Default)]
-#[doc(hidden)]
 pub struct Gaps(HashMap<usize, Vec<Stretch>>);
 
 impl Family {
     /// The gaps of the store that this is about, computed once. O(n log n) in their number.
-    #[doc(hidden)]
     pub fn gaps(&self, store: &SpanStore) -> &Gaps {
         let family = self.by_waits(store);
         family.gaps.get_or_init(|| Gaps::new(store, family))

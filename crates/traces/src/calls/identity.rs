@@ -10,7 +10,6 @@ use std::collections::BTreeSet;
 
 /// Only spans with the same identity can be compared.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, PartialOrd, Ord)]
-#[doc(hidden)]
 pub struct Identity {
     pub service: Sym,
     pub name: Sym,
@@ -21,7 +20,6 @@ pub struct Identity {
 
 /// Whom a span calls.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, PartialOrd, Ord)]
-#[doc(hidden)]
 pub enum Peer {
     /// The service that answered.
     Service(Sym),
@@ -31,7 +29,6 @@ pub enum Peer {
 
 /// The addresses that the spans of a store call. The first is empty, for the spans that name none.
 #[derive(Clone, Debug, Default)]
-#[doc(hidden)]
 pub struct Addresses {
     hosts: Vec<Sym>,
     /// With their ports.
@@ -41,12 +38,10 @@ pub struct Addresses {
 
 impl Family {
     /// The addresses in the store that this is about, computed once. O(spans).
-    #[doc(hidden)]
     pub fn addresses(&self, store: &SpanStore) -> &Addresses {
         self.addresses.get_or_init(|| Addresses::new(store))
     }
 
-    #[doc(hidden)]
     pub fn identity(&self, span: StoredSpan<'_>) -> Identity {
         let (store, service) = (span.store(), span.service());
         let peer = if matches!(span.kind(), SpanKind::Client | SpanKind::Producer) {

@@ -105,7 +105,6 @@ impl IdleTimes {
 
 impl Family {
     /// Whether a span waits for messages, so that it may begin before they are sent.
-    #[doc(hidden)]
     pub fn is_receive(&self, span: StoredSpan<'_>) -> bool {
         let store = span.store();
         let all = self.receives.get_or_init(|| {
@@ -117,7 +116,6 @@ impl Family {
     }
 
     /// When a span had the message of `sender` at the earliest: at its start, unless it was polling when that was sent.
-    #[doc(hidden)]
     #[inline]
     pub fn arrival(&self, sender: StoredSpan<'_>, span: StoredSpan<'_>) -> u64 {
         if span.start() >= sender.start() || !self.is_receive(span) {
@@ -127,7 +125,6 @@ impl Family {
     }
 
     /// When a span began to work for its parent.
-    #[doc(hidden)]
     #[inline]
     pub fn start_of_work(&self, span: StoredSpan<'_>) -> u64 {
         self.parent(span.index()).map_or(span.start(), |parent| self.arrival(span.store().span(parent), span))

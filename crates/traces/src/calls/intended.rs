@@ -6,7 +6,6 @@ use crate::store::{SpanKind, SpanStore};
 impl SpanStore {
     /// A copy in which these have not failed: a test's request that is answered with 4xx, what it did on its way there, and
     /// the statements of fixtures. A 5xx stays a failure, wherever it is. `None` if nothing changes.
-    #[doc(hidden)]
     pub fn without_intended_errors(&self) -> Option<Self> {
         if self.failed_spans().is_clear() {
             return None;
@@ -40,7 +39,6 @@ impl SpanStore {
     }
 
     /// A copy in which the spans at these positions have not failed. `None` if nothing changes.
-    #[doc(hidden)]
     pub fn without_errors_of(&self, spans: &[usize]) -> Option<Self> {
         let mut failed = self.failed_spans().clone();
         spans.iter().filter(|span| self.span(**span).has_failed()).for_each(|span| failed.remove(*span));

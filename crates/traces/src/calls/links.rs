@@ -54,7 +54,6 @@ pub fn linked_spans(store: &SpanStore) -> Lists<u32> {
 
 impl Family {
     /// The spans that a span links to. A consumer that has lost its context counts as linked to the sender of its message.
-    #[doc(hidden)]
     pub fn linked<'a>(&self, span: StoredSpan<'a>) -> impl ExactSizeIterator<Item = StoredSpan<'a>> + Clone {
         targets(&self.links(span.store()).all, span)
     }

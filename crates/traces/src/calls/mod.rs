@@ -56,75 +56,46 @@ mod summaries;
 mod table;
 mod timeouts;
 mod transport;
-#[doc(hidden)]
 pub mod undecided;
 mod unread;
 mod unserved;
 mod waiters;
-#[doc(hidden)]
 pub mod waiting;
 mod weights;
 mod work;
 
-#[doc(hidden)]
 pub use crate::statements::databases::Databases;
-#[doc(hidden)]
 pub use account::Account;
-#[doc(hidden)]
 pub use amounts::Amounts;
-#[doc(hidden)]
 pub use blame::Because;
-#[doc(hidden)]
 pub use call::Call;
-#[doc(hidden)]
 pub use continuations::LooseEnds;
 pub use conventions::Peers;
-#[doc(hidden)]
 pub use conventions::remote_address;
-#[doc(hidden)]
 pub use deliveries::Attempt;
-#[doc(hidden)]
 pub use devices::Devices;
-#[doc(hidden)]
 pub use endpoint::Endpoint;
 pub use failure::Failures;
-#[doc(hidden)]
 pub use forest::{Entries, EntryKind, RequestForest, RequestTree, TreeOrigin};
 pub(crate) use gaps::Gaps;
-#[doc(hidden)]
 pub use gaps::{Gap, Stretch};
-#[doc(hidden)]
 pub use identity::Addresses;
-#[doc(hidden)]
 pub use identity::Identity;
 pub use links::linked_spans;
-#[doc(hidden)]
 pub use operation::Operation;
-#[doc(hidden)]
 pub use own_work::OwnWork;
-#[doc(hidden)]
 pub use protocols::{grpc_code_named, is_grpc_server_error};
-#[doc(hidden)]
 pub use replies::{Missing, Reply};
-#[doc(hidden)]
 pub use request::RequestKinds;
-#[doc(hidden)]
 pub use sampling::Sampling;
 pub use service_graph::{ServiceCalls, ServiceGraph};
-#[doc(hidden)]
 pub use summaries::{DurationPart, Summaries, Summary};
-#[doc(hidden)]
 pub use timeouts::Departure;
-#[doc(hidden)]
 pub use unread::{FieldContent, UnreadFields};
-#[doc(hidden)]
 pub use unserved::UnservedCalls;
-#[doc(hidden)]
 pub use weights::SpanWeights;
-#[doc(hidden)]
 pub use work::Works;
 
-#[doc(hidden)]
 pub use {crate::store::chunks::in_chunks, crate::store::classes::Classes, classes::PerClass, table::CallTable};
 
 #[cfg(test)]

@@ -5,7 +5,6 @@ use serde::{Deserialize, Serialize};
 
 /// An operation of a service, as symbols of a store or as text.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, PartialOrd, Ord, Serialize, Deserialize)]
-#[doc(hidden)]
 pub struct Operation<T = Sym> {
     pub service: T,
     pub name: T,

@@ -12,7 +12,6 @@ use causet_report::statistics::{covered, grouped};
 use foldhash::HashMap;
 
 /// What the self times of the visits and calls of a store need to be corrected by.
-#[doc(hidden)]
 pub struct OwnWork<'a> {
     calls: &'a Family,
     table: &'a CallTable,

@@ -154,7 +154,6 @@ pub(super) fn grpc_code(store: &SpanStore, code: Any) -> Option<i64> {
 }
 
 /// The code of gRPC with this name, in any letter case and with or without underscores.
-#[doc(hidden)]
 pub fn grpc_code_named(name: &str) -> Option<i64> {
     fn letters(name: &str) -> impl Iterator<Item = u8> {
         name.bytes().filter(|byte| *byte != b'_').map(|byte| byte.to_ascii_uppercase())
@@ -164,7 +163,6 @@ pub fn grpc_code_named(name: &str) -> Option<i64> {
 }
 
 /// Whether a server with this code of gRPC has failed, or has hit a rate limit.
-#[doc(hidden)]
 pub fn is_grpc_server_error(code: i64) -> bool {
     matches!(code, 2 | 4 | 8 | 12..=15)
 }

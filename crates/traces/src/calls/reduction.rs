@@ -21,7 +21,6 @@ use fixedbitset::FixedBitSet;
 impl Family {
     /// In a reduced family: whether a span is inside of a process. That is an inner span, or one that is only kept because it outlasts its
     /// visit or names the address that failed.
-    #[doc(hidden)]
     #[inline]
     pub fn is_inside(&self, span: StoredSpan<'_>) -> bool {
         let is_own = |parent: StoredSpan<'_>| parent.process_id() == span.process_id() && !self.has_senders(span);
@@ -29,7 +28,6 @@ impl Family {
     }
 
     /// The visits and calls, and the inner spans that are `kept` as if they were calls. O(spans).
-    #[doc(hidden)]
     #[must_use]
     pub fn reduced_keeping(self, store: &SpanStore, kept: &FixedBitSet) -> Self {
         reduce(store, &self, &IdleTimes::new(store, &self), kept).unwrap_or(self)

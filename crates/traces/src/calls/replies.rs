@@ -38,7 +38,6 @@ const GIVEN_UP_NS: u64 = 50_000_000;
 
 /// Whether a caller got a reply; the weakest answer first.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
-#[doc(hidden)]
 pub enum Reply {
     /// The caller stopped waiting, or a proxy did.
     Missed,
@@ -52,7 +51,6 @@ pub enum Reply {
 
 /// The spans that a span refers to, and that are not in the data.
 #[derive(Clone, Copy, Debug)]
-#[doc(hidden)]
 pub struct Missing {
     pub parent: bool,
     pub links: usize,
@@ -79,7 +77,6 @@ pub(super) struct Replies {
 impl Family {
     /// Whether the parent of a span got its reply. `None` if the span serves no call. The first use takes O(spans).
     #[inline]
-    #[doc(hidden)]
     pub fn reply(&self, callee: StoredSpan<'_>) -> Option<Reply> {
         let decide = || self.decide_traces(callee.store(), |trace, decided| trace.decide_callees(decided));
         self.replies.of_callees.get_or_init(decide)[callee.index()]
@@ -87,7 +84,6 @@ impl Family {
 
     /// The reply for a reconstruction that must say what became of each message: an unknown one is resolved to its likelier
     /// outcome. It stays unknown for a rival attempt that started after the call.
-    #[doc(hidden)]
     pub fn likely_reply(&self, callee: StoredSpan<'_>) -> Option<Reply> {
         let call = callee.store().span(self.parent(callee.index())?);
         let is_rival = |other: StoredSpan<'_>| ![call.process_id(), callee.process_id()].contains(&other.process_id());
@@ -99,7 +95,6 @@ impl Family {
     }
 
     /// Whether a client span got a reply from a server that it called, even if no server recorded a span.
-    #[doc(hidden)]
     pub fn response(&self, call: StoredSpan<'_>) -> Reply {
         let decide = || self.decide_traces(call.store(), |trace, decided| trace.decide_unserved_calls(decided));
         let served = self.children_of(call).filter_map(|callee| self.reply(callee)).max();

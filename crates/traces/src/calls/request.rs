@@ -16,7 +16,6 @@ const ROUTES: [&str; 3] = ["graphql.operation.name", "http.route", "rpc.method"]
 /// A proxy calls all its spans `GET`. The *kind* of a request is therefore that of its *handler*: the first span that does more
 /// than forward it.
 #[derive(Clone, Debug, Default)]
-#[doc(hidden)]
 pub struct RequestKinds {
     paths: Vec<Sym>,
     templates: Vec<Sym>,
@@ -37,7 +36,6 @@ struct Stated {
 impl Family {
     /// The kinds of the requests in the store that this is about, computed once. O(classes).
     #[inline]
-    #[doc(hidden)]
     pub fn kinds(&self, store: &SpanStore) -> &RequestKinds {
         self.kinds.get_or_init(|| RequestKinds::new(store))
     }
@@ -133,14 +131,12 @@ fn route_hash(span: StoredSpan<'_>, keys: &[Sym]) -> Option<u64> {
 
 impl Family {
     /// The root span of each request, in the order of the traces. If a trace is broken, its longest part stands for it.
-    #[doc(hidden)]
     pub fn requests<'a>(&self, store: &'a SpanStore) -> impl Iterator<Item = StoredSpan<'a>> {
         self.roots().iter().flatten().map(|&root| store.span(root as usize))
     }
 
     /// The span that has the outcome of a request. That is its root, unless the root is a driver's span without a status, and
     /// one of its calls failed for good.
-    #[doc(hidden)]
     pub fn outcome<'a>(&self, root: StoredSpan<'a>) -> StoredSpan<'a> {
         let store = root.store();
         if root.kind() != SpanKind::Internal || root.status() != StatusCode::Unset || root.has_failed() {
@@ -154,13 +150,11 @@ impl Family {
     }
 
     /// Whether the request of a root has failed.
-    #[doc(hidden)]
     pub fn has_failed_request(&self, root: StoredSpan<'_>) -> bool {
         root.has_failed() || self.outcome(root).index() != root.index()
     }
 
     /// How long the request took that this span stands for. A lost root lasted as long as the parts that it waited for.
-    #[doc(hidden)]
     pub fn request_duration(&self, root: StoredSpan<'_>) -> u64 {
         let spans = self.by_trace().of(root.trace() as u32).iter().map(|&span| root.store().span(span as usize));
         if root.parent() == 0 || spans.clone().any(|span| span.parent() == 0) {
@@ -175,7 +169,6 @@ impl Family {
     }
 
     /// By trace: whether it is an idle worker's poll, which only waited for work and did not fail. That is no request.
-    #[doc(hidden)]
     pub fn idle_polls(&self, store: &SpanStore) -> &[bool] {
         self.idle_polls.get_or_init(|| self.find_idle_polls(store))
     }
@@ -192,7 +185,6 @@ impl Family {
     }
 
     /// The roots of those polls, each with the time in which it did not wait. That may be work without spans of its own.
-    #[doc(hidden)]
     pub fn busy_polls<'a>(&self, store: &'a SpanStore) -> Vec<(StoredSpan<'a>, u64)> {
         let polls = self.idle_polls(store);
         let roots = self.requests(store).filter(|root| polls[root.trace()]);
@@ -200,7 +192,6 @@ impl Family {
     }
 
     /// Whether a request enters a service with this span.
-    #[doc(hidden)]
     pub fn is_entry(&self, span: StoredSpan<'_>) -> bool {
         self.parent(span.index()).is_none() || Call::to(span, self).is_some_and(Call::is_between_services)
     }

@@ -73,7 +73,6 @@ impl Family {
     }
 
     /// The time that an error cost a caller who tried again: the attempt, and the pause after it.
-    #[doc(hidden)]
     pub fn retry_delay(&self, origin: StoredSpan<'_>) -> u64 {
         let delay = |attempt: StoredSpan<'_>| Some(self.pause_end(attempt)?.saturating_sub(attempt.start()));
         self.reduced(origin.store()).upwards(origin).take(FAR).find_map(delay).unwrap_or(0)

@@ -15,7 +15,6 @@ use foldhash::HashMap;
 
 /// The weights of the spans of a store.
 #[derive(Default)]
-#[doc(hidden)]
 pub struct Sampling {
     by_state: HashMap<Sym, Option<f64>>,
     /// For spans that state no threshold: that of another span of their trace. Empty if no span states one.
@@ -27,11 +26,9 @@ pub struct Sampling {
 impl Sampling {
     /// The attribute in which the reader of Application Insights repeats `itemCount`. Under that name, an application may
     /// count the items of a cart.
-    #[doc(hidden)]
     pub const ITEM_COUNT_KEY: &str = "appinsights.item_count";
 
     /// O(spans).
-    #[doc(hidden)]
     pub fn new(store: &SpanStore) -> Self {
         let mut sampling = Self::default();
         if let Some(key) = store.key(Self::ITEM_COUNT_KEY) {
@@ -55,7 +52,6 @@ impl Sampling {
     }
 
     #[inline]
-    #[doc(hidden)]
     pub fn weight(&self, span: StoredSpan<'_>) -> f64 {
         let Some(of_trace) = self.by_trace.get(span.trace()) else { return 1.0 };
         if let Some(count) = self.item_counts.get(&span.index()) {
@@ -65,18 +61,15 @@ impl Sampling {
     }
 
     /// For how many spans a span says that it stands.
-    #[doc(hidden)]
     pub fn item_count(&self, span: usize) -> usize {
         self.item_counts.get(&span).map_or(1, |count| *count as usize)
     }
 
-    #[doc(hidden)]
     pub fn has_item_counts(&self) -> bool {
         !self.item_counts.is_empty()
     }
 
     /// Whether a sampler has dropped traces. Those of Jaeger say so in tags of the root span, which give no weights.
-    #[doc(hidden)]
     pub fn is_sample(&self, store: &SpanStore) -> bool {
         self.max_weight() > 1.0 || Self::is_sample_of_jaeger(store)
     }
@@ -92,7 +85,6 @@ impl Sampling {
     }
 
     /// The largest weight; 1 if all spans were kept.
-    #[doc(hidden)]
     pub fn max_weight(&self) -> f64 {
         let item_counts = self.item_counts.values().map(|count| f64::from(*count));
         self.by_trace.iter().copied().chain(item_counts).fold(1.0, f64::max)

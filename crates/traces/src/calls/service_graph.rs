@@ -27,7 +27,6 @@ pub struct ServiceCalls {
     /// How long the calls that ended took for the caller, in nanoseconds.
     pub latencies: Vec<u64>,
     /// For each of these, the position of the callee's span.
-    #[doc(hidden)]
     pub callees: Vec<u32>,
 }
 
@@ -52,7 +51,6 @@ impl ServiceGraph {
         Self::of(store, Call::all(store, family))
     }
 
-    #[doc(hidden)]
     pub fn of<'a>(store: &SpanStore, calls: impl Iterator<Item = Call<'a>>) -> Self {
         let mut services = Self::default();
         let between = calls.filter(|call| call.is_between_services());

@@ -9,7 +9,6 @@ use std::collections::BTreeMap;
 
 /// What is left of the replaced spans.
 #[derive(Clone, Copy, Debug)]
-#[doc(hidden)]
 pub struct Summary {
     /// At least 2.
     pub count: usize,
@@ -21,7 +20,6 @@ pub struct Summary {
 }
 
 /// Some of the spans of a summary, and how long each took.
-#[doc(hidden)]
 pub struct DurationPart {
     pub spans: usize,
     pub least: f64,
@@ -52,12 +50,10 @@ impl Summary {
 
 /// The summaries of a store, by their positions.
 #[derive(Clone, Debug, Default)]
-#[doc(hidden)]
 pub struct Summaries(BTreeMap<usize, Summary>);
 
 impl Family {
     /// The summaries of the store, computed once.
-    #[doc(hidden)]
     pub fn summaries(&self, store: &SpanStore) -> &Summaries {
         self.summaries.get_or_init(|| Summaries::new(store))
     }

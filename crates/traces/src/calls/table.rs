@@ -20,7 +20,6 @@ use foldhash::HashMap;
 
 /// A row for each span of a store.
 #[derive(Clone, Debug, Default)]
-#[doc(hidden)]
 pub struct CallTable {
     classes: Classes,
     pub(crate) own_ns: Vec<u64>,
@@ -35,7 +34,6 @@ const NOBODY: u32 = u32::MAX;
 impl Family {
     /// The table of the store that this is about, computed once. O(n log n) in the calls of a span.
     #[inline]
-    #[doc(hidden)]
     pub fn table(&self, store: &SpanStore) -> &CallTable {
         self.table.get_or_init(|| CallTable::new(store, self))
     }

@@ -23,7 +23,6 @@ pub(super) fn is_timer(span: StoredSpan<'_>) -> bool {
 
 /// How the one who began a trace has ended it.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-#[doc(hidden)]
 pub enum Departure {
     /// The user has left.
     Cancelled,
@@ -33,13 +32,11 @@ pub enum Departure {
 
 impl Failures {
     /// Whether the error of a span says that its time ran out.
-    #[doc(hidden)]
     pub fn has_timed_out(&self, span: StoredSpan<'_>) -> bool {
         matches!(self.ending(span), Ending::TimedOut | Ending::Deadline)
     }
 
     /// How a failed span was ended from the top of its trace, if it was. `calls` is a reduced family.
-    #[doc(hidden)]
     pub fn departure(&self, calls: &Family, span: StoredSpan<'_>) -> Option<Departure> {
         let way: Vec<StoredSpan<'_>> = calls.upwards(span).take(FAR).collect();
         let top = *way.last().filter(|top| top.parent() == 0)?;

@@ -10,7 +10,6 @@ use fixedbitset::FixedBitSet;
 
 impl Family {
     /// Whether a span only receives or settles messages, is a part of such a span, or is a worker's loop around them.
-    #[doc(hidden)]
     pub fn is_transport(&self, span: StoredSpan<'_>) -> bool {
         self.transport.get_or_init(|| transport_spans(span.store(), self)).contains(span.index())
     }

@@ -17,32 +17,27 @@ pub fn is_outcome_key(key: &str) -> bool {
 
 /// How many of some spans are undecided, and why the first one is.
 #[derive(Clone, Debug, Default, serde::Serialize, serde::Deserialize)]
-#[doc(hidden)]
 pub struct Undecided {
     count: u64,
     reason: Option<String>,
 }
 
 impl Undecided {
-    #[doc(hidden)]
     pub fn among(store: &SpanStore, spans: impl Iterator<Item = usize>) -> Self {
         let mut spans = spans.map(|span| store.span(span)).filter(|span| span.is_undecided()).peekable();
         Self { reason: spans.peek().and_then(|first| store.why_undecided(*first)), count: spans.count() as u64 }
     }
 
-    #[doc(hidden)]
     pub fn merge(&mut self, other: Self) {
         self.count += other.count;
         self.reason = self.reason.take().or(other.reason);
     }
 
-    #[doc(hidden)]
     pub fn count(&self) -> u64 {
         self.count
     }
 
     /// With what settles it; `None` if no span is undecided.
-    #[doc(hidden)]
     pub fn describe(&self) -> Option<String> {
         Some(format!("the outcome of {} is undecided: {}", counted(self.count, "span"), self.reason.as_ref()?))
     }
@@ -51,7 +46,6 @@ impl Undecided {
 impl StoredSpan<'_> {
     /// Whether the span is neither known to have failed nor to have succeeded.
     #[inline]
-    #[doc(hidden)]
     pub fn is_undecided(self) -> bool {
         self.store().undecided_spans().contains(self.index())
     }
@@ -59,7 +53,6 @@ impl StoredSpan<'_> {
 
 impl SpanStore {
     /// The positions of the spans whose outcome is undecided. None of them is among the failed ones.
-    #[doc(hidden)]
     pub fn undecided_spans(&self) -> &FixedBitSet {
         self.undecided.get_or_init(|| {
             let failures = Failures::new(self);
@@ -69,7 +62,6 @@ impl SpanStore {
     }
 
     /// Counts the spans whose fields contradict each other as failed, as successful, or with `None` as undecided.
-    #[doc(hidden)]
     pub fn settle_contradictions(&mut self, as_failed: Option<bool>) {
         self.contradiction_fails = as_failed;
         self.failed.take();
@@ -77,7 +69,6 @@ impl SpanStore {
     }
 
     /// A copy in which the undecided spans have failed; `None` if there are none.
-    #[doc(hidden)]
     pub fn with_undecided_failed(&self) -> Option<Self> {
         let (mut failed, undecided) = (self.failed_spans().clone(), self.undecided_spans());
         failed.union_with(undecided);
@@ -90,7 +81,6 @@ impl SpanStore {
     }
 
     /// How many of these spans are undecided, why the first one is, and what settles it; `None` if none is.
-    #[doc(hidden)]
     pub fn describe_undecided(&self, spans: impl Iterator<Item = usize>) -> Option<String> {
         Undecided::among(self, spans).describe()
     }

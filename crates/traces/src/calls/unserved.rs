@@ -12,7 +12,6 @@ use std::collections::{BTreeMap, BTreeSet};
 
 /// By address.
 #[derive(Default, Serialize, Deserialize)]
-#[doc(hidden)]
 pub struct UnservedCalls(BTreeMap<String, Address>);
 
 #[derive(Default, Serialize, Deserialize)]

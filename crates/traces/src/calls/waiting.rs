@@ -15,7 +15,6 @@ use fixedbitset::FixedBitSet;
 
 /// When a parent waited for a child, by the parent's clock.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-#[doc(hidden)]
 pub struct Wait {
     pub start: u64,
     pub end: u64,
@@ -50,11 +49,9 @@ pub(super) enum Shared {
 /// share of their parent's duration (CRISP) …
 const JITTER_OF_PARENT: u64 = 100;
 /// … and by at most this share of its own, so that the short parallel calls of a long span are not taken for sequential.
-#[doc(hidden)]
 pub const JITTER_OF_SIBLING: u64 = 10;
 
 /// Whether a child that ran from `start` to `end` had ended when its sibling was started.
-#[doc(hidden)]
 #[inline]
 pub fn precedes(parent_duration: u64, (start, end): (u64, u64), sibling_start: u64) -> bool {
     let overlap = end.saturating_sub(sibling_start);
@@ -66,7 +63,6 @@ const LEAK_NS: u64 = 1_000_000_000;
 
 /// Whether a span only has its parent because a thread or connection kept the context of an earlier request.
 #[inline]
-#[doc(hidden)]
 pub fn is_leaked(parent: StoredSpan<'_>, child: StoredSpan<'_>) -> bool {
     child.start().saturating_sub(parent.end()) > LEAK_NS.max(parent.duration().saturating_mul(10))
         && parent.is_timed()
@@ -77,7 +73,6 @@ pub fn is_leaked(parent: StoredSpan<'_>, child: StoredSpan<'_>) -> bool {
 
 /// Whether the parent's end waited for the child's end, or is presumed to have.
 #[inline]
-#[doc(hidden)]
 pub fn ends_inside(family: &Family, parent: StoredSpan<'_>, child: StoredSpan<'_>) -> bool {
     if family.lacks_reply(child) {
         return false;
@@ -97,7 +92,6 @@ pub(super) fn wait(parent: StoredSpan<'_>, child: StoredSpan<'_>) -> Option<Wait
 impl Family {
     /// The spans that a span waited for, and when: its children, and the batches or jobs of its trace that it shares.
     #[inline(always)]
-    #[doc(hidden)]
     pub fn awaited<'a>(&self, span: StoredSpan<'a>) -> impl Iterator<Item = (StoredSpan<'a>, Wait)> {
         let is_handed_off = |child: &StoredSpan<'_>| {
             self.waiters.is_some() && self.kind(*child) == SpanKind::Consumer && child.kind() != SpanKind::Consumer
@@ -136,7 +130,6 @@ fn overlap<'a>(
 
 /// The time in which a span waited for none of its children, batches or jobs. `waits` is memory that the next call uses again.
 #[inline]
-#[doc(hidden)]
 pub fn own_time(family: &Family, span: StoredSpan<'_>, waits: &mut Vec<(u64, u64)>) -> u64 {
     if family.children(span.index()).is_empty() && family.shares(span).is_empty() {
         return span.duration();
@@ -166,7 +159,6 @@ pub fn own_time(family: &Family, span: StoredSpan<'_>, waits: &mut Vec<(u64, u64
 }
 
 /// The spans of a trace, each with the nanoseconds that convert its times to the clock of its root span. O(spans).
-#[doc(hidden)]
 pub fn aligned<'a>(store: &'a SpanStore, family: &Family, spans: &[u32]) -> Vec<(StoredSpan<'a>, i64)> {
     let tops = spans.iter().map(|&span| span as usize).filter(|span| family.parent(*span).is_none());
     let mut all = Vec::with_capacity(spans.len());
@@ -176,7 +168,6 @@ pub fn aligned<'a>(store: &'a SpanStore, family: &Family, spans: &[u32]) -> Vec<
 
 impl Family {
     /// Adds the wanted descendants to some spans with their offsets.
-    #[doc(hidden)]
     pub fn aligned_below<'a>(
         &self,
         mut all: Vec<(StoredSpan<'a>, i64)>,
@@ -199,7 +190,6 @@ impl Family {
 }
 
 /// The offset of a span that its cause does not wait for. It may run much later, but it can't end before its cause begins.
-#[doc(hidden)]
 pub fn offset_after(cause: StoredSpan<'_>, offset_of_cause: i64, span: StoredSpan<'_>) -> i64 {
     if !cause.is_timed() || !span.is_timed() || span.process_id() == cause.process_id() {
         return offset_of_cause;

@@ -11,7 +11,6 @@ use causet_report::statistics::{quantiles, weighted_quantile};
 use foldhash::HashSet;
 
 /// The weights of the spans of a store.
-#[doc(hidden)]
 pub struct SpanWeights {
     sampling: Sampling,
     summaries: Summaries,

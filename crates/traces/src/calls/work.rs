@@ -17,7 +17,6 @@ const QUERY_SUMMARY: &str = "db.query.summary";
 
 /// What the spans of a store do: a statement without its values, or the name of the span with its route, method or task.
 #[derive(Clone, Debug, Default)]
-#[doc(hidden)]
 pub struct Works {
     /// The first is empty: the name of the span says it all.
     labels: Vec<String>,
@@ -27,7 +26,6 @@ pub struct Works {
 
 impl Family {
     /// What the spans of the store that this is about do, computed once. O(spans).
-    #[doc(hidden)]
     pub fn works(&self, store: &SpanStore) -> &Works {
         self.works.get_or_init(|| Works::new(store, self.reduced(store)))
     }

@@ -22,7 +22,6 @@ const UNBOUNDED: i128 = 1 << 80;
 
 /// When something happened: between two readings of a clock, in nanoseconds since the Unix epoch.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
-#[doc(hidden)]
 pub struct Moment {
     pub clock: ClockId,
     /// The recorded time.
@@ -40,7 +39,6 @@ impl Moment {
 
 /// Whether one moment is before another; the weakest answer first.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
-#[doc(hidden)]
 pub enum Before {
     /// It is later, or too close to tell.
     NotKnown,
@@ -52,7 +50,6 @@ pub enum Before {
 
 /// Whether a span had finished when another started; the weakest answer first.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
-#[doc(hidden)]
 pub enum Finished {
     No,
     Unknown,
@@ -63,7 +60,6 @@ pub enum Finished {
 
 /// Bounds for a difference of times, in nanoseconds.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-#[doc(hidden)]
 pub struct Elapsed {
     pub least: i128,
     pub most: i128,
@@ -91,7 +87,6 @@ impl Elapsed {
 
 /// The moments of one span.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-#[doc(hidden)]
 pub struct SpanMoments {
     pub trace_id: u128,
     pub start: Moment,
@@ -103,7 +98,6 @@ pub struct SpanMoments {
 }
 
 /// Reads the moments of the spans of one store.
-#[doc(hidden)]
 pub struct SpanTimes<'a> {
     store: &'a SpanStore,
     family: &'a Family,
@@ -200,7 +194,6 @@ pub(super) fn answered_client<'a>(server: StoredSpan<'a>, family: &Family) -> Op
 
 /// What some traces show about the offsets of clocks.
 #[derive(Clone, Debug, Default)]
-#[doc(hidden)]
 pub struct ClockEvidence {
     leads: Leads,
     /// Further bounds, if the presumed replies arrived.
@@ -273,7 +266,6 @@ impl ClockEvidence {
 
 /// Compares moments in O(1). The default knows nothing about offsets.
 #[derive(Clone, Debug, Default)]
-#[doc(hidden)]
 pub struct ClockOrder {
     leads: HashMap<(ClockId, ClockId), i128>,
     hosts: HashMap<ClockId, ClockId>,

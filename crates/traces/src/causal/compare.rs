@@ -342,7 +342,6 @@ impl<'a> Comparer<'a> {
 
     /// For a span without exact events, the span that has recorded them for its call: the first below it, or else the first
     /// above it, along a chain of only children. `causet run` records an operation in such a chain. O(spans).
-    #[doc(hidden)]
     pub fn stand_in(&self, span: usize) -> Option<usize> {
         if self.recorded.get(span)?.is_some() {
             return None;

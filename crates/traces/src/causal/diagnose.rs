@@ -115,7 +115,6 @@ pub struct Diagnosis {
 
 impl Diagnosis {
     /// For a report.
-    #[doc(hidden)]
     pub fn reported(&self, store: &SpanStore) -> ProblemCount {
         ProblemCount {
             id: self.problem.id().to_owned(),

@@ -15,7 +15,6 @@ use foldhash::HashMap;
 
 /// What some calls and messages show about the offsets of clocks.
 #[derive(Clone, Debug, Default)]
-#[doc(hidden)]
 pub struct LagEvidence(Leads);
 
 impl LagEvidence {
@@ -63,7 +62,6 @@ fn is_contradictory(leads: &Leads) -> bool {
 
 /// The clocks that are proven to be behind others.
 #[derive(Default)]
-#[doc(hidden)]
 pub struct ClockLags {
     /// The leads by the ends of spans alone, without the bounds that replies give.
     bounds: Leads,
@@ -118,7 +116,6 @@ impl ClockLags {
 
 /// What the calls and messages of some traces show about clocks. That of partitions merges.
 #[derive(Default)]
-#[doc(hidden)]
 pub struct OffsetEvidence {
     calls: ClockEvidence,
     lags: LagEvidence,
@@ -140,7 +137,6 @@ impl OffsetEvidence {
 
 /// How far one clock is ahead of another, in nanoseconds.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
-#[doc(hidden)]
 pub struct ClockLead {
     pub least: i128,
     /// The one with the least correction, for reports.
@@ -150,7 +146,6 @@ pub struct ClockLead {
 
 /// The offsets between the clocks of a whole recording. Two clocks agree unless they are known to differ.
 #[derive(Default)]
-#[doc(hidden)]
 pub struct ProvenOffsets {
     pub order: ClockOrder,
     lags: ClockLags,

@@ -15,7 +15,6 @@
 //! Broken traces are not rejected: `diagnose.rs` lists their problems, and the order is built from the valid parts.
 //! Nothing here recurses, so that deep traces can't overflow the stack.
 
-#[doc(hidden)]
 pub mod before;
 mod chains;
 mod clocks;
@@ -25,14 +24,12 @@ mod drawing;
 mod exact;
 mod extent;
 mod graph;
-#[doc(hidden)]
 pub mod lags;
 mod names;
 mod pair_clocks;
 pub(super) mod recorded_clocks;
 mod recorded_order;
 mod relation;
-#[doc(hidden)]
 pub mod resolution;
 mod space_time;
 mod span_ref;
@@ -53,7 +50,6 @@ pub use graph::relation::{RelationAnswer, RestsOn};
 pub use graph::{CausalGraph, EdgeKind, EventId, EventKind};
 pub use recorded_clocks::{ClockKind, has_recorded_clocks};
 pub use relation::Relation;
-#[doc(hidden)]
 pub use space_time::TraceDiagrams;
 pub use span_ref::{place, span_ref};
 pub use vector_clock::VectorClock;

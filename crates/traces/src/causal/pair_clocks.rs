@@ -17,7 +17,6 @@ struct SpanBound {
 
 impl Comparer<'_> {
     /// The clocks for the answer that [`Self::pair`] gave about the same spans. O(edges).
-    #[doc(hidden)]
     pub fn clocks(&self, from: (usize, At), to: (usize, At), pair: &Pair) -> Result<OrderClocks, String> {
         let (from, to) = (self.extent(from)?, self.extent(to)?);
         if pair.needs_recorded_clocks()

@@ -13,7 +13,6 @@ pub(crate) const MILLISECOND: u64 = 1_000_000;
 const MIN_ROUND_STARTS: usize = 3;
 
 /// By resource: whether its clock has whole milliseconds.
-#[doc(hidden)]
 pub struct Resolutions(Vec<bool>);
 
 /// The timestamps of one process.

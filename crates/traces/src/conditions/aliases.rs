@@ -74,7 +74,6 @@ fn served_name(span: StoredSpan<'_>, methods: &[Sym], routes: &[Sym]) -> Option<
 }
 
 /// The attributes that decide the names of operations, if they can matter to a query with these conditions.
-#[doc(hidden)]
 pub fn naming_keys(conditions: &[Node], all: &Synopsis) -> Vec<&'static str> {
     let names_operation =
         |node| !quotations_in(node).is_empty() || calls_in(node).iter().any(|(name, _)| *name == "operation");

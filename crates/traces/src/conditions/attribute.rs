@@ -16,7 +16,6 @@ const GRPC_NUMBER: &str = "rpc.grpc.status_code";
 
 /// The names of an attribute, as symbols of a store.
 #[derive(Clone)]
-#[doc(hidden)]
 pub struct Attribute {
     key: String,
     /// The name that the user wrote.
@@ -44,7 +43,6 @@ struct SpanTest {
 
 /// The value of an attribute in a span.
 #[derive(Clone)]
-#[doc(hidden)]
 pub enum AttributeValue<'a> {
     Recorded(Any),
     /// A part of the text under another name, or two such texts joined.
@@ -103,7 +101,6 @@ fn is_rpc_status(key: &str) -> bool {
 }
 
 /// The keys of all attributes that are read to find the one with this key.
-#[doc(hidden)]
 pub fn keys_behind(key: &str) -> Vec<String> {
     let mut keys = semconv::names_of(key);
     let mut helpers: Vec<&str> = Vec::new();
@@ -170,7 +167,6 @@ impl OtherName {
 
 impl Attribute {
     /// `None` if the store has none of its names.
-    #[doc(hidden)]
     pub fn new(store: &SpanStore, key: &str) -> Option<Self> {
         let name = semconv::bare_key(key);
         // A span of an excerpt may have dropped an attribute that only other spans have.
@@ -193,7 +189,6 @@ impl Attribute {
     }
 
     /// Its value in a span; `None` if the span lacks it, or only has something similar under another name.
-    #[doc(hidden)]
     pub fn value<'a>(&self, span: StoredSpan<'a>) -> Option<AttributeValue<'a>> {
         match self.read(span) {
             Reading::Certain(AttributeValue::GrpcCode(code)) if self.key == GRPC_NUMBER => {
@@ -205,7 +200,6 @@ impl Attribute {
     }
 
     /// Whether a span has it; `None` if another name may stand for it.
-    #[doc(hidden)]
     pub fn is_in(&self, span: StoredSpan<'_>) -> Option<bool> {
         match self.read(span) {
             Reading::Absent => Some(false),
@@ -371,7 +365,6 @@ impl Reading<'_> {
 
 impl<'a> AttributeValue<'a> {
     /// As text, in its current spelling; `None` for a list, a map or bytes.
-    #[doc(hidden)]
     pub fn text(&self, store: &'a SpanStore) -> Option<Cow<'a, str>> {
         match self {
             Self::Recorded(value) => value_text(store, *value),
@@ -382,7 +375,6 @@ impl<'a> AttributeValue<'a> {
     }
 
     /// The number that it is, also as text.
-    #[doc(hidden)]
     pub fn number(&self, store: &SpanStore) -> Option<Number> {
         match self {
             Self::Recorded(value) => number_in(store, *value),
@@ -393,7 +385,6 @@ impl<'a> AttributeValue<'a> {
     }
 
     /// Whether it is a value, but no number.
-    #[doc(hidden)]
     pub fn is_other_than_number(&self, store: &SpanStore) -> bool {
         !matches!(self, Self::Recorded(Any::Empty)) && self.number(store).is_none()
     }

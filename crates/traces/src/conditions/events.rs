@@ -7,13 +7,11 @@ use super::words::is_complete;
 use crate::store::{Any, SpanStore, StoredSpan, Sym, attribute_keys};
 
 /// The keys of events that a key in a search may mean.
-#[doc(hidden)]
 pub fn event_keys_for(key: &str) -> impl Iterator<Item = &str> {
     [key].into_iter().chain(key.strip_prefix("event."))
 }
 
 /// The attribute of events that a key means; `None` if it is one of spans, or of nothing.
-#[doc(hidden)]
 pub fn event_attribute(store: &SpanStore, key: &str) -> Option<Sym> {
     let mut known = event_keys_for(key).filter_map(|key| store.key(key));
     let found = known.find(|key| store.iter().any(|span| values(span, *key).next().is_some()))?;

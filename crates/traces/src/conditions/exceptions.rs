@@ -7,7 +7,6 @@ use std::borrow::Cow;
 
 /// A part of the exception of a span.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-#[doc(hidden)]
 pub enum ExceptionField {
     Type,
     Message,
@@ -17,18 +16,15 @@ pub enum ExceptionField {
 }
 
 impl ExceptionField {
-    #[doc(hidden)]
     pub fn named(name: &str) -> Option<Self> {
         [Self::Type, Self::Message, Self::Stack, Self::Place].into_iter().find(|field| field.name() == name)
     }
 
-    #[doc(hidden)]
     pub fn name(self) -> &'static str {
         if self == Self::Place { "exception.place" } else { self.key() }
     }
 
     /// The attribute that it is read from.
-    #[doc(hidden)]
     pub fn key(self) -> &'static str {
         match self {
             Self::Type => "exception.type",
@@ -38,7 +34,6 @@ impl ExceptionField {
     }
 
     /// Its value, given the symbol of its key. Of several exceptions the last counts, since earlier ones were handled.
-    #[doc(hidden)]
     pub fn of(self, span: StoredSpan<'_>, key: Sym) -> Option<Cow<'_, str>> {
         let store = span.store();
         let exceptions = span.events().map(|event| event.attributes).filter(|rows| has_parts(store, *rows));

@@ -25,21 +25,13 @@ mod usage;
 mod versions;
 mod words;
 
-#[doc(hidden)]
 pub use aliases::naming_keys;
-#[doc(hidden)]
 pub use attribute::{Attribute, AttributeValue, keys_behind};
-#[doc(hidden)]
 pub use events::{event_attribute, event_keys_for};
-#[doc(hidden)]
 pub use exceptions::ExceptionField;
-#[doc(hidden)]
 pub use numbers::{AttributeNumbers, sum_of_numbers};
-#[doc(hidden)]
 pub use periods::trace_periods;
-#[doc(hidden)]
 pub use usage::{AGENT_MARKS, is_usage};
-#[doc(hidden)]
 pub use versions::{concerns_versions, doubt_about_versions, doubtful_names};
 
 use self::aliases::Aliases;
@@ -58,7 +50,6 @@ use std::borrow::Cow;
 use std::sync::OnceLock;
 
 /// A condition whose names have been looked up.
-#[doc(hidden)]
 pub enum Condition {
     Any(Vec<Condition>),
     All(Vec<Condition>),
@@ -87,13 +78,11 @@ pub enum Condition {
 }
 
 /// A name that occurs in the data.
-#[doc(hidden)]
 pub enum Name {
     Operation(Sym),
     Service(Sym),
 }
 
-#[doc(hidden)]
 pub enum Field {
     Service,
     Operation,
@@ -102,7 +91,6 @@ pub enum Field {
     Exception(ExceptionField, Option<Sym>),
 }
 
-#[doc(hidden)]
 pub enum Pattern {
     Is(String),
     Like(GlobMatcher),
@@ -141,7 +129,6 @@ impl Pattern {
 }
 
 /// The names that occur in a store.
-#[doc(hidden)]
 pub struct Names<'a> {
     pub store: &'a SpanStore,
     pub services: Vec<Sym>,
@@ -157,7 +144,6 @@ pub struct Names<'a> {
 }
 
 impl<'a> Names<'a> {
-    #[doc(hidden)]
     pub fn new(store: &'a SpanStore, routes: &'a [String]) -> Self {
         let distinct = |of: fn(StoredSpan<'a>) -> Sym, unread: Option<&Vec<Sym>>| {
             let mut seen = vec![false; store.strings().len()];
@@ -234,13 +220,11 @@ impl<'a> Names<'a> {
         })
     }
 
-    #[doc(hidden)]
     pub fn service(&self, name: &str, at: usize) -> Result<Sym, SyntaxError> {
         self.known("service", &self.services, name, at)
     }
 
     /// The spans that have this name, or this alias.
-    #[doc(hidden)]
     pub fn operation(&self, name: &str, at: usize) -> Result<Condition, SyntaxError> {
         let pattern = &Pattern::Is(name.to_owned());
         let recorded = match self.known("operation", &self.operations, name, at) {
@@ -253,7 +237,6 @@ impl<'a> Names<'a> {
 
     /// The attribute with a key; `None` if no span has it, which is an error if one edit makes it a key that spans have:
     /// attributes such as `error.type` are absent while all is well.
-    #[doc(hidden)]
     pub fn attribute(&self, key: &str, at: usize) -> Result<Option<Attribute>, SyntaxError> {
         if let Some(attribute) = Attribute::new(self.store, key) {
             let key = crate::semconv::bare_key(key);
@@ -276,7 +259,6 @@ impl<'a> Names<'a> {
     }
 
     /// Resolves a name as an operation or a service; an error if it is both.
-    #[doc(hidden)]
     pub fn either(&self, name: &str, at: usize) -> Result<Condition, SyntaxError> {
         match (self.operation(name, at), self.service(name, at)) {
             (Ok(_), Ok(_)) => Err((
@@ -296,20 +278,17 @@ impl<'a> Names<'a> {
 }
 
 /// Whether one key was probably meant as the other: one edit away, the same but for case and separators, or renamed.
-#[doc(hidden)]
 pub fn is_similar(known: &str, key: &str) -> bool {
     let plain = |key: &str| key.to_lowercase().replace(['.', '_', '-'], "");
     strsim::osa_distance(known, key) == 1 || plain(known) == plain(key) || known != key && is_among(key, &[known])
 }
 
 /// Whether an attribute is among some keys under any of its names.
-#[doc(hidden)]
 pub fn is_among(key: &str, known: &[&str]) -> bool {
     semconv::names_of(key).iter().any(|name| known.contains(&name.as_str()))
 }
 
 /// A condition as a function of the spans of a store: see [`Condition::answer`].
-#[doc(hidden)]
 pub fn predicate<'a>(
     node: &Node,
     store: &'a SpanStore,
@@ -320,7 +299,6 @@ pub fn predicate<'a>(
 }
 
 /// The same for a search, whose report shows what `privacy` allows.
-#[doc(hidden)]
 pub fn search_predicate<'a>(
     node: &Node,
     store: &'a SpanStore,
@@ -332,7 +310,6 @@ pub fn search_predicate<'a>(
 }
 
 /// Builds a condition from a node.
-#[doc(hidden)]
 pub fn condition(node: &Node, names: &Names<'_>) -> Result<Condition, SyntaxError> {
     let each = |nodes: &[Node]| nodes.iter().map(|node| condition(node, names)).collect::<Result<Vec<_>, _>>();
     match &node.kind {
@@ -373,7 +350,6 @@ pub fn condition(node: &Node, names: &Names<'_>) -> Result<Condition, SyntaxErro
 }
 
 /// Whether a condition asks about a parent, an ancestor, a child or a descendant.
-#[doc(hidden)]
 pub fn concerns_relatives(node: &Node) -> bool {
     match &node.kind {
         Syntax::Or(parts) | Syntax::And(parts) => parts.iter().any(concerns_relatives),
@@ -384,19 +360,16 @@ pub fn concerns_relatives(node: &Node) -> bool {
 }
 
 /// Whether the answer of a span may depend on the traces that are linked to its own.
-#[doc(hidden)]
 pub fn follows_links(node: &Node) -> bool {
     calls_in(node).iter().any(|(name, _)| matches!(*name, "ancestor" | "descendant"))
 }
 
 /// Whether an expression asks for `failed` or for the status of a span.
-#[doc(hidden)]
 pub fn concerns_outcome(node: &Node) -> bool {
     calls_in(node).iter().any(|(name, _)| matches!(*name, "failed" | "status"))
 }
 
 /// The attributes that an expression looks for in events too.
-#[doc(hidden)]
 pub fn event_keys_in(node: &Node) -> Vec<&'static str> {
     let keys = |name: &str, arguments: &[Node]| match (name, arguments) {
         ("text", [Node { kind: Syntax::Text(text), .. }]) => words::keys(text),
@@ -406,7 +379,6 @@ pub fn event_keys_in(node: &Node) -> Vec<&'static str> {
 }
 
 /// The texts in quotes that are conditions by themselves: names, or the phrases of a search.
-#[doc(hidden)]
 pub fn quotations_in(node: &Node) -> Vec<&str> {
     match &node.kind {
         Syntax::Or(parts) | Syntax::And(parts) => parts.iter().flat_map(quotations_in).collect(),
@@ -419,7 +391,6 @@ pub fn quotations_in(node: &Node) -> Vec<&str> {
 
 /// The keys in the conditions of an expression that no span has under any name. If spans have another name of an exact key,
 /// that key is no typo.
-#[doc(hidden)]
 pub fn absent_attributes<'n>(node: &'n Node, store: &SpanStore) -> Vec<&'n str> {
     let mut keys = keys_in(node);
     if !keys.is_empty() {
@@ -430,7 +401,6 @@ pub fn absent_attributes<'n>(node: &'n Node, store: &SpanStore) -> Vec<&'n str> 
 }
 
 /// The keys of the attributes in the conditions of an expression, ascending.
-#[doc(hidden)]
 pub fn keys_in(node: &Node) -> Vec<&str> {
     let calls = calls_in(node).into_iter().filter(|(name, _)| *name == "attribute");
     let mut keys = sorted(calls.filter_map(|(_, arguments)| attribute_key(node, arguments).ok()));
@@ -574,7 +544,6 @@ fn known_text(field: &Field, pattern: &Pattern, text: &str, at: usize, names: &N
 }
 
 /// A duration in nanoseconds: `2s`, or the same in quotes.
-#[doc(hidden)]
 pub fn duration(node: &Node) -> Result<f64, SyntaxError> {
     let nanos = match &node.kind {
         Syntax::Number(number, unit) if number.is_sign_positive() => nanoseconds(&format!("{number}{unit}")),
@@ -586,13 +555,11 @@ pub fn duration(node: &Node) -> Result<f64, SyntaxError> {
 
 impl Condition {
     /// Whether a span certainly meets the condition.
-    #[doc(hidden)]
     pub fn meets(&self, store: &SpanStore, span: StoredSpan<'_>) -> bool {
         self.answer(store, span) == Some(true)
     }
 
     /// Whether a span meets it; `None` if that depends on data that the span lacks.
-    #[doc(hidden)]
     pub fn answer(&self, store: &SpanStore, span: StoredSpan<'_>) -> Option<bool> {
         let is_open = span.end() == 0;
         let if_absent = || (span.dropped()[0] == 0).then_some(false);

@@ -18,7 +18,6 @@ pub(super) fn number_in(store: &SpanStore, value: Any) -> Option<Number> {
 }
 
 /// The numbers that some spans have in one attribute.
-#[doc(hidden)]
 pub struct AttributeNumbers {
     /// Each number with the position of its span.
     pub ascending: Vec<(Number, usize)>,
@@ -27,7 +26,6 @@ pub struct AttributeNumbers {
 }
 
 impl AttributeNumbers {
-    #[doc(hidden)]
     pub fn new<'a>(
         store: &SpanStore,
         sampling: &Sampling,
@@ -44,26 +42,22 @@ impl AttributeNumbers {
 
     /// The sum of the recorded numbers; `None` if there are none, or if no float holds it. It is exact for integers, and does not
     /// depend on the order of the spans.
-    #[doc(hidden)]
     pub fn sum(&self) -> Option<Number> {
         sum_of_numbers(self.ascending.iter().map(|(number, _)| number))
     }
 
     /// The nearest rank, with sampled spans weighted as in the percentiles of durations.
-    #[doc(hidden)]
     pub fn quantile(&self, q: f64) -> Option<Number> {
         weighted_quantile(&self.ranks, q).map(|rank| self.ascending[rank as usize].0.clone())
     }
 
     /// The numbers in ascending order, with their weights.
-    #[doc(hidden)]
     pub fn weighted(&self) -> impl Iterator<Item = (f64, f64)> {
         self.ascending.iter().zip(&self.ranks).map(|((number, _), (_, weight))| (real(number), *weight))
     }
 }
 
 /// `None` if there are none, or if no float holds their sum. It is exact for integers.
-#[doc(hidden)]
 pub fn sum_of_numbers<'a>(numbers: impl Iterator<Item = &'a Number> + Clone) -> Option<Number> {
     numbers.clone().next()?;
     let exact: Option<i128> = numbers.clone().map(Number::as_i128).sum();

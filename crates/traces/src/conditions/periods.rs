@@ -8,7 +8,6 @@ use std::ops::Range;
 const SECOND: u64 = 1_000_000_000;
 
 /// By trace: from its earliest start to its latest end, as recorded.
-#[doc(hidden)]
 pub fn trace_periods(store: &SpanStore) -> Vec<Option<Range<u64>>> {
     let mut periods: Vec<Option<Range<u64>>> = vec![None; store.traces().len()];
     for span in store.iter().filter(|span| span.start() > 0) {

@@ -29,7 +29,6 @@ use serde_json::Number;
 const NAMESPACES: [&str; 4] = ["gen_ai.usage.", "llm.usage.", "llm.token_count.", "ai.usage."];
 
 /// The attributes that mark the span of an agent, with their values.
-#[doc(hidden)]
 pub const AGENT_MARKS: [[&str; 2]; 3] =
     [["gen_ai.operation.name", "invoke_agent"], ["openinference.span.kind", "AGENT"], ["traceloop.span.kind", "agent"]];
 
@@ -51,7 +50,6 @@ const MAX_ANCESTORS: usize = 256;
 const RELATIVE_ERROR: f64 = 1e-12;
 
 /// Whether an attribute contains the tokens or the cost of model calls.
-#[doc(hidden)]
 pub fn is_usage(key: &str) -> bool {
     NAMESPACES.iter().any(|namespace| bare_key(key).starts_with(namespace))
 }
@@ -142,7 +140,6 @@ fn responses_differ(outer: StoredSpan<'_>, inner: StoredSpan<'_>) -> bool {
 
 impl AttributeNumbers {
     /// The sum without what a span repeats from others among these. Spans that were not selected take nothing away.
-    #[doc(hidden)]
     pub fn sum_of_usage(&self, store: &SpanStore, family: &Family) -> Option<Number> {
         let enclosing = self.enclosing(family);
         let mut inner = vec![Inner::default(); enclosing.len()];

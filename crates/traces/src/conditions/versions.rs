@@ -11,13 +11,11 @@ fn inexact_attributes(node: &Node, store: &SpanStore) -> Vec<Attribute> {
 }
 
 /// Whether an expression has such an attribute. All excerpts of an input agree on that.
-#[doc(hidden)]
 pub fn concerns_versions(node: &Node, store: &SpanStore) -> bool {
     !inexact_attributes(node, store).is_empty()
 }
 
 /// The reason, if such a name leaves one of some conditions open for a span.
-#[doc(hidden)]
 pub fn doubt_about_versions(conditions: &[Node], names: &Names<'_>) -> Result<Option<String>, SyntaxError> {
     let store = names.store;
     for node in conditions {
@@ -43,7 +41,6 @@ pub fn doubt_about_versions(conditions: &[Node], names: &Names<'_>) -> Result<Op
 }
 
 /// A sentence for each of some keys that spans may have under a name which does not give its value.
-#[doc(hidden)]
 pub fn doubtful_names(keys: &[&str], store: &SpanStore) -> Vec<String> {
     let attributes = keys.iter().filter_map(|key| Attribute::new(store, key)).filter(Attribute::has_inexact_names);
     let doubt = |attribute: Attribute| attribute.doubt(store.iter().find(|span| attribute.is_in(*span).is_none())?);

@@ -37,7 +37,6 @@ impl Draft {
 
 /// A span because of which some keys can't be said to hold.
 #[derive(Clone, Debug, PartialEq, Eq)]
-#[doc(hidden)]
 pub struct DoubtedSpan {
     pub span: usize,
     /// The keys, as far as they are known.
@@ -55,7 +54,6 @@ pub struct DoubtedSpan {
 
 impl DoubtedSpan {
     /// A violation of these keys would still be real.
-    #[doc(hidden)]
     pub fn unverified(span: usize, keys: Vec<Value>, reason: String) -> Self {
         Self { span, keys, reason, changes_state: false, reaches_any_key: false, database: None, period: None }
     }
@@ -67,7 +65,6 @@ impl DoubtedSpan {
 
 /// Where an operation of a stream ran. Operations on one key may be on different objects if their origins differ.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
-#[doc(hidden)]
 pub struct Origin {
     /// The database or the consumer group.
     pub domain: String,
@@ -78,7 +75,6 @@ pub struct Origin {
 
 /// What is remembered between the parts of a stream of spans.
 #[derive(Default)]
-#[doc(hidden)]
 pub struct Stream {
     pub(super) presence: super::presence::Presence,
     pub(super) connections: Connections,
@@ -96,7 +92,6 @@ impl Stream {
 
 /// Which operations are extracted.
 #[derive(Clone, Copy, Default)]
-#[doc(hidden)]
 pub struct Scope {
     pub period: Period,
     /// Whether the caller has the model of Redis strings, and allows for [`DoubtedSpan::period`]. Otherwise, a key loses all its
@@ -118,7 +113,6 @@ impl Scope {
 
 /// All that the spans of a store say about operations.
 #[derive(Default)]
-#[doc(hidden)]
 pub struct Extraction {
     pub(super) drafts: Vec<Draft>,
     /// The processes that are named after a service or its instance, which may serve requests concurrently.
@@ -255,7 +249,6 @@ impl Extraction {
     }
 
     /// Keeps only what some spans say.
-    #[doc(hidden)]
     pub fn select(&mut self, by_span: &[bool]) {
         self.drafts.retain(|draft| by_span[draft.span]);
         self.refused.retain(|(span, _)| by_span[*span]);
@@ -265,7 +258,6 @@ impl Extraction {
     }
 
     /// What the spans tell about the recording of the history.
-    #[doc(hidden)]
     pub fn recording(&self) -> Recording {
         let commands = self.drafts.iter().filter(|draft| !self.is_cache && draft.command_fields.is_some());
         let mut recording = Recording {
@@ -301,26 +293,22 @@ impl Extraction {
     }
 
     /// The history. Its positions are those of the spans.
-    #[doc(hidden)]
     pub fn history(&self) -> History {
         self.build(self.drafts.iter(), false)
     }
 
     /// The history if the outputs of spans with the status error are real responses.
-    #[doc(hidden)]
     pub fn history_with_disputed_outputs(&self) -> History {
         self.build(self.drafts.iter(), true)
     }
 
     /// The spans and keys of the operations that have the status error and an output.
-    #[doc(hidden)]
     pub fn disputed(&self) -> impl Iterator<Item = (usize, &Value)> {
         let disputed = self.drafts.iter().filter(|draft| draft.operation.disputed_output.is_some());
         disputed.map(|draft| (draft.span, &draft.operation.key))
     }
 
     /// Like [`Self::history`], but frees the operations as it goes, unless some are disputed and so need a second history.
-    #[doc(hidden)]
     pub fn take_history(&mut self) -> History {
         if self.disputed().next().is_some() {
             return self.history();
@@ -349,7 +337,6 @@ impl Extraction {
 
     /// The spans that did not become operations as they are, each once, with the reason. Each withholds a pass, in the
     /// store and live, unless the check is lenient.
-    #[doc(hidden)]
     pub fn unusable(&self) -> Vec<(usize, String)> {
         let doubted = self.doubts.iter().map(|doubt| (doubt.span, doubt.reason.clone()));
         let mut all: Vec<(usize, String)> = self.refused.iter().cloned().chain(doubted).collect();

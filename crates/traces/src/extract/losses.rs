@@ -7,7 +7,6 @@ use causet_checkers::history::Loss;
 use std::collections::BTreeMap;
 
 /// A span that is missing although a child of it is there.
-#[doc(hidden)]
 pub struct MissingParent {
     pub loss: Loss,
     /// Whether it may have been an operation itself. Otherwise, its process runs operations and may have lost some with it.
@@ -71,7 +70,6 @@ impl Extraction {
 
 /// When a process ran operations.
 #[derive(Clone, Copy, Debug)]
-#[doc(hidden)]
 pub struct Activity {
     pub first: i64,
     pub last: i64,

@@ -29,18 +29,13 @@ mod sets;
 mod strings;
 
 pub use attributes::UnreadAttribute;
-#[doc(hidden)]
 pub use declarations::SIMULATOR_SCOPE;
-#[doc(hidden)]
 pub use extraction::{DoubtedSpan, Extraction, Origin, Scope, Stream};
-#[doc(hidden)]
 pub use losses::{Activity, MissingParent};
-#[doc(hidden)]
 pub use numbering::CommandNumbers;
 pub use numerals::numerals_as_numbers;
 pub use roles::{RoleAttribute, RuleRoles, RuledOperation};
 pub use rules::{Rule, TEMPLATES};
-#[doc(hidden)]
 pub use sequences::Sequences;
 pub use sets::RuleText;
 pub use sets::{RULE_SETS, RuleSet, rule_set};
@@ -87,7 +82,6 @@ pub fn count(store: &SpanStore, asked: impl Fn(StoredSpan<'_>) -> bool) -> u64 {
 }
 
 /// Whether the rule set `database` would read any span.
-#[doc(hidden)]
 pub fn has_database_commands(store: &SpanStore) -> bool {
     let rules: Vec<Rule> = rule_set("database").iter().flatten().filter_map(|text| Rule::new(text).ok()).collect();
     store.iter().any(|span| rules.iter().any(|rule| rule.takes(store, span)))
@@ -111,7 +105,6 @@ pub fn extract(store: &SpanStore, rules: &[Rule], parse: impl Fn(&str) -> Option
 }
 
 /// The same with all that is known about the operations. `stream`: if the store is only one part of a stream of spans.
-#[doc(hidden)]
 pub fn extraction(
     store: &SpanStore,
     rules: &[Rule],

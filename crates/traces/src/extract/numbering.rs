@@ -74,7 +74,6 @@ struct Sender {
 }
 
 /// The numbers that have arrived from each process, in any order.
-#[doc(hidden)]
 pub struct CommandNumbers {
     /// For how many nanoseconds a process without an end mark may outlive its last span.
     silence: i64,

@@ -60,7 +60,6 @@ pub(super) enum Unmade {
 
 impl Rule {
     /// Whether the keys and values of its operations are the literals of statements.
-    #[doc(hidden)]
     pub fn reads_statements(&self) -> bool {
         matches!(self.convention, Some(Convention::Database { .. }))
     }

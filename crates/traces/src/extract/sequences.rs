@@ -27,7 +27,6 @@ const MAX_LANES: usize = 4096;
 
 /// The exact events that have arrived from each process, in any order.
 #[derive(Default)]
-#[doc(hidden)]
 pub struct Sequences {
     lanes: BTreeMap<Lane, Recorded>,
     /// The services that run operations.

@@ -21,7 +21,6 @@ const SPANS: usize = 50_000;
 type Sample = Vec<Schedule>;
 
 /// The critical paths of all traces, summed up in two ways.
-#[doc(hidden)]
 pub struct Bottlenecks {
     pub operations: Vec<Bottleneck>,
     pub requests: Vec<RequestCost>,

@@ -12,12 +12,9 @@ mod self_time;
 mod trace_path;
 mod what_if;
 
-#[doc(hidden)]
 pub use bottlenecks::Bottlenecks;
 pub use critical_path::{PathSegment, critical_path};
 pub use profile::CriticalPaths;
-#[doc(hidden)]
 pub use requests::costliest_requests;
 pub use self_time::self_times;
-#[doc(hidden)]
 pub use trace_path::{PathDelay, TracePath};

@@ -12,7 +12,6 @@ use std::cmp::Reverse;
 const MAX_ROWS: usize = 3;
 
 /// The costliest root operations alone, for a report without tables. O(n log n).
-#[doc(hidden)]
 pub fn costliest_requests(store: &SpanStore, family: &Family) -> Vec<RequestCost> {
     request_costs(store, family, &CriticalPaths::flat(store, family))
 }

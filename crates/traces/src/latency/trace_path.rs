@@ -15,7 +15,6 @@ use std::cmp::Reverse;
 
 /// The path from the start of a root span to the last end of all that it caused.
 #[derive(Default)]
-#[doc(hidden)]
 pub struct TracePath {
     /// In order of time.
     pub segments: Vec<PathSegment>,
@@ -23,7 +22,6 @@ pub struct TracePath {
 }
 
 /// The time between the end of a cause and the start of its effect.
-#[doc(hidden)]
 pub struct PathDelay {
     /// The position of the span that started late.
     pub span: usize,

@@ -11,7 +11,6 @@ mod synonyms;
 
 pub(crate) use renamed::{GRPC, NOT_RELATIONAL, Scope};
 pub(crate) use synonyms::{Conversion, Synonym, current_names, equivalent_names, synonyms, value_spellings};
-#[doc(hidden)]
 pub use synonyms::{EXACT, bare_key, names_of};
 
 /// The keys under which one fact may be recorded.
@@ -155,7 +154,6 @@ pub const ROUTING_KEY: Spellings = &[
     "messaging.rabbitmq.routing_key",
 ];
 /// How often a broker has delivered a message, from 1.
-#[doc(hidden)]
 pub const DELIVERY_COUNT: Spellings = &[
     "gcp.pubsub.message.delivery_attempt",
     "messaging.gcp_pubsub.message.delivery_attempt",

@@ -38,7 +38,6 @@ impl TextKeys {
 }
 
 /// The attributes of calls to databases, as symbols of a store.
-#[doc(hidden)]
 pub struct Databases {
     systems: Vec<Sym>,
     operations: Vec<Sym>,

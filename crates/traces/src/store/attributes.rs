@@ -60,7 +60,6 @@ pub type Attribute = (Sym, Any);
 
 /// A value as it is stored: its type, and its bits. Two registers hold it, so readers pass it on faster than an [`Any`].
 #[derive(Clone, Copy, Debug)]
-#[doc(hidden)]
 pub struct Packed {
     kind: Kind,
     bits: u64,
@@ -82,7 +81,6 @@ enum Kind {
 
 impl Packed {
     /// Whether this is an integer.
-    #[doc(hidden)]
     pub fn is_int(self) -> bool {
         self.kind == Kind::Int
     }

@@ -19,7 +19,6 @@ const MAX_RECENT_TRACES: usize = 1 << 14;
 
 /// Where a builder sends its spans, and how many it has gathered by then.
 #[derive(Clone, Debug)]
-#[doc(hidden)]
 pub struct Outlet {
     pub pieces: SyncSender<SpanStore>,
     pub spans: usize,
@@ -89,18 +88,13 @@ pub struct StoreBuilder {
     /// A random seed prevents inputs crafted to cause hash collisions; nothing depends on the tables' order.
     hasher: RandomState,
     /// Attributes that are likely to come again.
-    #[doc(hidden)]
     pub repeated: Repeated,
     /// Resources and scopes that are likely to come again.
-    #[doc(hidden)]
     pub known_json: Encoded,
-    #[doc(hidden)]
     pub known_proto: Encoded,
     /// Log records, for [`SpanStore::join_logs`]. They are not part of the finished store.
-    #[doc(hidden)]
     pub logs: SpanLogs,
     /// Takes the spans in pieces, for inputs that are not to be in memory at once.
-    #[doc(hidden)]
     pub outlet: Option<super::Outlet>,
     /// Spans that went to the outlet, or were passed over.
     pub(super) gone: usize,
@@ -229,7 +223,6 @@ impl StoreBuilder {
     /// Interns the text of an attribute's value; `None` if it is not UTF-8. Only for attributes of spans, events and links:
     /// equal texts may get different symbols, which are made equal when the store is finished.
     #[inline]
-    #[doc(hidden)]
     pub fn value_from_utf8(&mut self, key: Sym, text: &[u8]) -> Option<Sym> {
         self.strings.intern_value(&mut self.store.strings, key, text)
     }
@@ -245,13 +238,11 @@ impl StoreBuilder {
     }
 
     /// Like [`StoreBuilder::rows`], for readers.
-    #[doc(hidden)]
     pub fn packed_rows(&mut self, pairs: &[(Sym, Packed)]) -> Rows {
         self.store.attributes.push_rows(pairs.iter().copied())
     }
 
     /// Stores a list of attributes that was read from this text, beside the known one.
-    #[doc(hidden)]
     #[inline]
     pub fn finish_list(&mut self, progress: &Progress, text: &[u8]) -> Rows {
         self.repeated.finish(progress, text, &mut self.store.attributes)
@@ -443,7 +434,6 @@ impl StoreBuilder {
     }
 
     /// Removes all spans and what they refer to, but keeps the memory.
-    #[doc(hidden)]
     pub fn clear(&mut self) {
         static EMPTY: LazyLock<StoreMark> = LazyLock::new(|| StoreBuilder::new().mark());
         self.strings.clear(&mut self.store.strings);

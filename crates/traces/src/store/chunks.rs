@@ -8,7 +8,6 @@ const MIN_CHUNK_ITEMS: usize = 8192;
 /// Divides `0..count` among the threads that the program may use, and returns their results in order.
 ///
 /// These are plain threads. A thread of rayon runs other tasks while it waits, so inside a `OnceLock` it could wait for itself.
-#[doc(hidden)]
 pub fn in_chunks<T: Send>(count: usize, work: impl Fn(Range<usize>) -> T + Sync) -> Vec<T> {
     if count < 2 * MIN_CHUNK_ITEMS {
         return vec![work(0..count)];

@@ -10,7 +10,6 @@ use std::hash::BuildHasher;
 
 /// The class of each span. Classes are numbered in order of first appearance.
 #[derive(Clone, Debug, Default)]
-#[doc(hidden)]
 pub struct Classes {
     pub(crate) by_span: Vec<u32>,
     /// By class: the position of its first span, which stands for all.

@@ -21,14 +21,12 @@ impl SpanStore {
 
 impl StoreBuilder {
     /// Adds some spans of a store, like [`Self::add_slice`].
-    #[doc(hidden)]
     pub fn copy(&mut self, from: &SpanStore, is_wanted: impl Fn(StoredSpan<'_>) -> bool) {
         let wanted: Vec<usize> = from.iter().filter(|span| is_wanted(*span)).map(|span| span.index()).collect();
         self.add_slice(Slicer::new(from).slice(&wanted));
     }
 
     /// Adds spans before any input is named. Their positions keep the numbers of their inputs.
-    #[doc(hidden)]
     pub fn add_slice(&mut self, slice: Slice) {
         let Slice { strings, attributes, resources, scopes, traces, traits, spans, events, links } = slice;
         let rest = SpanStore::default();
@@ -49,7 +47,6 @@ impl StoreBuilder {
 
 /// The columns of some spans on their way into another store.
 #[derive(Default, Serialize, Deserialize)]
-#[doc(hidden)]
 pub struct Slice {
     strings: Strings,
     attributes: Attributes,
@@ -64,19 +61,16 @@ pub struct Slice {
 
 impl Slice {
     /// Only the same version reads these bytes.
-    #[doc(hidden)]
     pub fn append_to(&self, bytes: Vec<u8>) -> Vec<u8> {
         postcard::serialize_with_flavor(self, bytes).expect("columns have a known length")
     }
 
-    #[doc(hidden)]
     pub fn from_bytes(
         bytes: &[u8],
     ) -> Result<Self, postcard::DeserializerError<postcard::UnexpectedEnd, std::convert::Infallible>> {
         postcard::from_bytes(bytes)
     }
 
-    #[doc(hidden)]
     pub fn positions_mut(&mut self) -> &mut [ReadPosition] {
         &mut self.spans.position
     }
@@ -118,7 +112,6 @@ impl Renumbering {
 }
 
 /// Cuts slices out of a store, each in time proportional to its own size.
-#[doc(hidden)]
 pub struct Slicer<'a> {
     from: &'a SpanStore,
     symbols: Renumbering,
@@ -129,7 +122,6 @@ pub struct Slicer<'a> {
 }
 
 impl<'a> Slicer<'a> {
-    #[doc(hidden)]
     pub fn new(from: &'a SpanStore) -> Self {
         let entries = from.traces.len().max(from.traits.len()).max(from.resources.len()).max(from.scopes.len());
         let [symbols, entries] = [from.strings.len(), entries].map(Renumbering::new);
@@ -137,7 +129,6 @@ impl<'a> Slicer<'a> {
     }
 
     /// The spans at these positions.
-    #[doc(hidden)]
     pub fn slice(&mut self, wanted: &[usize]) -> Slice {
         let (mut spans, events, links) = self.from.columns_of(wanted);
         let mut slice = Slice {

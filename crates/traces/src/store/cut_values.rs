@@ -11,7 +11,6 @@ const LIMIT_BYTES: usize = 2048;
 const MARK: &str = "…[cut by Tempo]";
 
 /// What is known of a value that was cut; `None` for a whole value.
-#[doc(hidden)]
 pub fn before_cut(text: &str) -> Option<&str> {
     Some(text.strip_suffix(MARK)?.trim_end_matches(char::REPLACEMENT_CHARACTER))
 }
@@ -25,7 +24,6 @@ fn ends_at_limit(text: &str) -> bool {
 
 impl StoreBuilder {
     /// Marks the values that Tempo may have cut in some spans, in their events and links, and in the resource that they share.
-    #[doc(hidden)]
     pub fn mark_cut_values(&mut self, spans: Range<usize>) {
         if spans.is_empty() {
             return;

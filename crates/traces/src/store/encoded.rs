@@ -8,7 +8,6 @@ const MAX_BYTES: usize = 4 << 20;
 
 /// The ids of some encoded resources or scopes.
 #[derive(Debug, Default)]
-#[doc(hidden)]
 pub struct EncodedIds<I> {
     ids: HashMap<Box<[u8]>, I>,
     bytes: usize,
@@ -32,7 +31,6 @@ impl<I: Copy> EncodedIds<I> {
 
 /// The resources and scopes in one encoding.
 #[derive(Debug, Default)]
-#[doc(hidden)]
 pub struct Encoded {
     pub resources: EncodedIds<super::ResourceId>,
     pub scopes: EncodedIds<super::ScopeId>,

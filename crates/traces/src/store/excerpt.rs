@@ -11,14 +11,12 @@ use std::sync::Arc;
 
 /// The lower half of a trace id, which is all that some libraries keep of it. Spans with the same key are never separated.
 #[inline]
-#[doc(hidden)]
 pub fn trace_key(trace_id: u128) -> u64 {
     trace_id as u64
 }
 
 impl Synopsis {
     /// O(spans + attributes).
-    #[doc(hidden)]
     pub fn of(store: &SpanStore) -> Self {
         let keys = attribute_keys(store).into_iter().map(str::to_owned).collect();
         Self { latest: store.latest_start(), names: telling_names(store), keys }
@@ -27,7 +25,6 @@ impl Synopsis {
 
 impl SpanStore {
     /// Marks the store as an excerpt of the spans that have this synopsis.
-    #[doc(hidden)]
     pub fn set_synopsis(&mut self, synopsis: &Arc<Synopsis>) {
         let names: Vec<&str> = synopsis.names.iter().flat_map(|[service, _, name, _]| [&**service, name]).collect();
         let (services, operations) = self.strings.intern_all(&names).chunks(2).map(|pair| (pair[0], pair[1])).unzip();
@@ -37,19 +34,16 @@ impl SpanStore {
     }
 
     /// Of all spans of the inputs, if the store is an excerpt.
-    #[doc(hidden)]
     pub fn synopsis(&self) -> Option<&Synopsis> {
         self.whole.as_ref().map(|whole| &*whole.synopsis)
     }
 
     /// Whether the inputs have no span. An excerpt may be empty although they do.
-    #[doc(hidden)]
     pub fn has_empty_inputs(&self) -> bool {
         self.is_empty() && self.synopsis().is_none_or(|synopsis| synopsis.names.is_empty())
     }
 
     /// The start of the latest span of the inputs; 0 if there is none. O(spans).
-    #[doc(hidden)]
     pub fn latest_start(&self) -> u64 {
         let own = || self.spans.start.iter().copied().max().unwrap_or(0);
         self.synopsis().map_or_else(own, |synopsis| synopsis.latest)
@@ -58,27 +52,23 @@ impl SpanStore {
 
 impl StoreBuilder {
     /// The number of spans of the inputs so far, with those that were handed on or passed over.
-    #[doc(hidden)]
     pub fn seen(&self) -> usize {
         self.gone + self.len()
     }
 
     /// Begins the count of [`Self::counted_spans`].
-    #[doc(hidden)]
     pub fn begin_count(&mut self) {
         self.count = InputCount { seen_before: self.seen(), first: self.len(), gone_marks: 0 };
     }
 
     /// The number of spans that an input has added, without the marks of the Redis hooks. An input with nothing but marks
     /// counts them, because one without spans is taken for a history.
-    #[doc(hidden)]
     pub fn counted_spans(&self) -> u64 {
         let (spans, marks) = (self.seen() - self.count.seen_before, self.counted_marks());
         (if marks < spans { spans - marks } else { spans }) as u64
     }
 
     /// Whether the input has added nothing but marks.
-    #[doc(hidden)]
     pub fn has_only_marks(&self) -> bool {
         let marks = self.counted_marks();
         marks > 0 && marks == self.seen() - self.count.seen_before
@@ -89,13 +79,11 @@ impl StoreBuilder {
     }
 
     /// Counts spans of an input that are not read.
-    #[doc(hidden)]
     pub fn pass_over(&mut self, spans: usize) {
         self.gone = self.gone.saturating_add(spans);
     }
 
     /// Hands the spans to the outlet, if there is one and they are enough. All symbols, rows and marks become invalid.
-    #[doc(hidden)]
     pub fn drain_if_full(&mut self) {
         if self.outlet.as_ref().is_some_and(|outlet| self.len() >= outlet.spans) {
             self.drain();
@@ -103,7 +91,6 @@ impl StoreBuilder {
     }
 
     /// The same for any number of spans. The names of the inputs and the log records stay.
-    #[doc(hidden)]
     pub fn drain(&mut self) {
         let Some(outlet) = self.outlet.clone().filter(|_| !self.is_empty()) else { return };
         self.read_warnings();

@@ -164,7 +164,6 @@ pub fn read_parquet(
 }
 
 /// Whether a file has the columns of `like`, with the same types.
-#[doc(hidden)]
 pub fn has_columns(bytes: &[u8], like: &ColumnTable<'_>) -> bool {
     let Ok(schema) = guarded(|| infer_schema(&read_metadata(&mut Cursor::new(bytes))?)) else { return false };
     like.iter().all(|(name, column)| schema.get(name).is_some_and(|field| field.dtype == column.field(name).dtype))
@@ -201,7 +200,6 @@ fn decode_rows(
 }
 
 /// Some rows of a column in one row group. The decoder may panic on damaged data.
-#[doc(hidden)]
 pub fn decode_column(
     file: &[u8],
     group: &RowGroupMetadata,
@@ -248,7 +246,6 @@ pub fn is_caught(place: &str) -> bool {
 }
 
 /// Turns the errors and the panics of the decoder into messages.
-#[doc(hidden)]
 pub fn guarded<T, E: ToString>(read: impl FnOnce() -> Result<T, E>) -> Result<T, String> {
     DECODING.fetch_add(1, Ordering::Relaxed);
     let result = std::panic::catch_unwind(AssertUnwindSafe(read));
@@ -303,7 +300,6 @@ const MAX_RESERVED: usize = 16 << 20;
 
 /// The decompressed pages of a column, which keep its dictionary: an array would repeat each text in every row. Only what our
 /// writer writes is decoded; anything else is left to [`read_parquet`], which also says what is wrong.
-#[doc(hidden)]
 pub struct PagedColumn {
     dictionary: Option<DictPage>,
     pages: Vec<DataPage>,
@@ -311,7 +307,6 @@ pub struct PagedColumn {
 
 impl PagedColumn {
     /// The columns of `like` in a file with one row group of at most `rows` rows. The decoder may panic on damaged data.
-    #[doc(hidden)]
     pub fn all(file: &[u8], like: &ColumnTable<'_>, rows: usize) -> Option<Vec<Self>> {
         let metadata = read_metadata(&mut Cursor::new(file)).ok()?;
         let [group] = &metadata.row_groups[..] else { return None };
@@ -359,14 +354,12 @@ impl PagedColumn {
     }
 
     /// The texts, and the position of each row's among them. Null is the empty text.
-    #[doc(hidden)]
     pub fn texts(&self) -> Option<(Vec<&[u8]>, Vec<u32>)> {
         let (texts, codes) = self.coded(byte_arrays)?;
         let longest = texts.iter().map(|text| text.len()).max().unwrap_or(0);
         (longest.saturating_mul(codes.len()) <= MOST_REPEATED).then_some((texts, codes))
     }
 
-    #[doc(hidden)]
     pub fn numbers<const N: usize>(&self, number: impl Fn([u8; N]) -> u64) -> Option<Vec<u64>> {
         // Times seldom repeat, so they have no dictionary and need no codes.
         if let [page] = &self.pages[..]

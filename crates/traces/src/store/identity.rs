@@ -6,7 +6,6 @@ use std::hash::{BuildHasher, Hash};
 
 /// The clock of a process. It has the same id in every store.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Hash, PartialOrd, Ord)]
-#[doc(hidden)]
 pub struct ClockId(u64);
 
 impl ClockId {
@@ -17,7 +16,6 @@ impl ClockId {
 
 /// Where a process runs, and which clock it reads. A symbol is empty if the resource does not say.
 #[derive(Clone, Copy, Debug)]
-#[doc(hidden)]
 pub struct ProcessIdentity {
     /// The index of the resource that represents the process.
     pub(super) representative: u32,

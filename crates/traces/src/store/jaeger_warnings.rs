@@ -14,7 +14,6 @@ const MADE_UP_END: &str = "sanitizing end timestamp. Original end timestamp: ";
 
 impl StoreBuilder {
     /// Reads the warnings of the spans that were added since the last call, and returns the traces that Jaeger has cut.
-    #[doc(hidden)]
     pub fn heed_jaeger(&mut self) -> Vec<u128> {
         self.read_warnings();
         std::mem::take(&mut self.warnings.cut_traces)

@@ -27,7 +27,6 @@ const MIN_UNSORTED_BYTES: usize = 8 << 20;
 
 /// The exception of a log record. Its parts become attributes of the event, under the keys that they had in the record.
 #[derive(Clone, Debug, Default)]
-#[doc(hidden)]
 pub struct LoggedException {
     pub type_name: Option<Box<str>>,
     pub message: Option<Box<str>>,
@@ -54,7 +53,6 @@ impl LoggedException {
 
 /// What analyses use of a log record.
 #[derive(Clone, Debug)]
-#[doc(hidden)]
 pub struct SpanLog {
     pub trace_id: u128,
     pub span_id: SpanId,
@@ -75,7 +73,6 @@ impl SpanLog {
     const MAX_MESSAGE_BYTES: usize = 500;
 
     /// A record with OTLP's `severity_number` and `severity_text`. The first line of its message is kept.
-    #[doc(hidden)]
     pub fn new(
         ids: (u128, SpanId),
         time: u64,
@@ -99,7 +96,6 @@ impl SpanLog {
     }
 
     /// The approximate size in memory, in bytes.
-    #[doc(hidden)]
     pub fn size(&self) -> usize {
         let exception = self.exception.as_deref().map_or(0, LoggedException::size);
         size_of::<Self>() + self.message.len().next_multiple_of(16) + exception
@@ -152,7 +148,6 @@ fn severity_named(text: &str) -> Option<u8> {
 
 /// Numbers of log records that can't be joined, by reason.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
-#[doc(hidden)]
 pub struct OmittedLogs {
     /// Without a trace id, a span id or a message.
     pub unrelated: u64,
@@ -163,7 +158,6 @@ pub struct OmittedLogs {
 
 /// Log records that wait for their spans. At most twice [`SpanLogs::MAX_BYTES`] are in memory.
 #[derive(Debug, Default)]
-#[doc(hidden)]
 pub struct SpanLogs {
     records: Vec<SpanLog>,
     bytes: usize,
@@ -188,14 +182,11 @@ pub(super) struct LogsMark {
 
 impl SpanLogs {
     /// Records that are kept for one span, unless they have exceptions.
-    #[doc(hidden)]
     pub const MAX_PER_SPAN: usize = 10;
     /// Bytes that are kept of all records.
-    #[doc(hidden)]
     pub const MAX_BYTES: usize = 32 << 20;
 
     /// Adds a record that was read after this number of inputs had begun. Amortized O(log n).
-    #[doc(hidden)]
     pub fn add(&mut self, record: SpanLog, inputs: usize) {
         self.bytes += record.size();
         self.added += 1;
@@ -206,14 +197,12 @@ impl SpanLogs {
     }
 
     /// The number of records that were read, whatever became of them.
-    #[doc(hidden)]
     pub fn total(&self) -> u64 {
         let OmittedLogs { unrelated, malformed, duplicates, above_limits } = self.omitted;
         self.records.len() as u64 + unrelated + malformed + duplicates + above_limits
     }
 
     /// The records within the limits, by span.
-    #[doc(hidden)]
     pub fn kept(&mut self) -> &[SpanLog] {
         if self.records.len() > self.settled.0 {
             self.settle();
@@ -222,7 +211,6 @@ impl SpanLogs {
     }
 
     /// Forgets the records of some traces.
-    #[doc(hidden)]
     pub fn retain_traces(&mut self, is_kept: impl Fn(u128) -> bool) {
         self.kept();
         self.records.retain(|record| is_kept(record.trace_id));
@@ -230,7 +218,6 @@ impl SpanLogs {
     }
 
     /// Adds the records of a later part of the same input, in their order, so that it does not matter how it was divided.
-    #[doc(hidden)]
     pub fn append(&mut self, other: &Self, inputs: usize) {
         other.records.iter().for_each(|record| self.add(record.clone(), inputs));
         self.omitted.unrelated += other.omitted.unrelated;
@@ -312,7 +299,6 @@ impl SpanLogs {
 impl SpanStore {
     /// Adds the records to the events of their spans; those above the limits count as dropped events. Returns the number
     /// of joined records by the position of their input. O(spans + events + strings) if there is any record.
-    #[doc(hidden)]
     pub fn join_logs(&mut self, logs: &mut SpanLogs) -> BTreeMap<usize, u64> {
         logs.kept();
         let by_span = self.spans_of(&logs.records);
@@ -392,7 +378,6 @@ fn within(span: StoredSpan<'_>, time: u64) -> u64 {
 }
 
 /// Tells the events of a store that were log records.
-#[doc(hidden)]
 pub struct LogKeys {
     severity: Option<Sym>,
     exception: Option<Sym>,

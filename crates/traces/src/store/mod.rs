@@ -26,7 +26,6 @@ mod order;
 mod outline;
 mod position;
 mod processes;
-#[doc(hidden)]
 pub mod repair;
 mod repeated;
 mod select;
@@ -36,41 +35,27 @@ mod synopsis;
 mod urls;
 mod watermark;
 
-#[doc(hidden)]
 pub use attributes::Packed;
 pub(crate) use attributes::Projection;
 pub use attributes::{Any, Attribute, Attributes, BytesId, Rows};
-#[doc(hidden)]
 pub use builder::Outlet;
 pub use builder::{NewEvent, NewLink, NewResource, NewScope, NewSpan, StoreBuilder, StoreMark};
-#[doc(hidden)]
 pub use compact::{Slice, Slicer};
-#[doc(hidden)]
 pub use cut_values::before_cut;
-#[doc(hidden)]
 pub use excerpt::{attribute_keys, trace_key};
-#[doc(hidden)]
 pub use identity::{ClockId, ProcessIdentity};
 pub use lists::Lists;
-#[doc(hidden)]
 pub use logs::{LogKeys, LoggedException};
-#[doc(hidden)]
 pub use logs::{OmittedLogs, SpanLog, SpanLogs};
 pub use order::{Drawing, DrawnEdge, EventName, FlameStacks, Flames, OrderedEvent};
-#[doc(hidden)]
 pub use outline::{OUTLINE_RULES, OutlineBuilder};
 pub use position::{PositionUnit, ReadPosition};
-#[doc(hidden)]
 pub use processes::ClockName;
-#[doc(hidden)]
 pub use repeated::{Part, Progress};
 pub use spans::{
     Event, Resource, ResourceId, Scope, ScopeId, SpanId, SpanKind, SpanLink, SpanStore, StatusCode, StoredSpan,
 };
-#[doc(hidden)]
 pub use strings::MoreStrings;
 pub use strings::{Strings, Sym};
-#[doc(hidden)]
 pub use synopsis::Synopsis;
-#[doc(hidden)]
 pub use watermark::Watermark;

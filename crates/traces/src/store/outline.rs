@@ -10,12 +10,10 @@ use foldhash::{HashMap, HashSet};
 
 /// Names the rules by which this build finds duplicates, defects and failures. What was recorded under another name is not used,
 /// which makes queries on stored files slow. A test compares their results on a fixed input.
-#[doc(hidden)]
 pub const OUTLINE_RULES: u64 = 0xce64_582f_bb26_6d93;
 
 impl SpanStore {
     /// Whether no two spans have the same ids, nothing needs a repair, and no setting decides an outcome. O(spans).
-    #[doc(hidden)]
     pub fn is_sound(&self) -> bool {
         let mut ids = HashSet::default();
         let mut suspects = self.suspects(0).into_iter().map(|span| self.span(span as usize));
@@ -28,7 +26,6 @@ impl SpanStore {
 
 /// Builds the outlines of [sound](SpanStore::is_sound) spans.
 #[derive(Default)]
-#[doc(hidden)]
 pub struct OutlineBuilder {
     traces: Numbered<u128>,
     traits: Numbered<SpanTraits>,
@@ -59,7 +56,6 @@ impl<T: Copy + Eq + std::hash::Hash> Numbered<T> {
 
 impl OutlineBuilder {
     /// A builder with room for so many spans and traces.
-    #[doc(hidden)]
     pub fn with_capacity(spans: usize, traces: usize) -> Self {
         let mut builder = Self::default();
         builder.traces.items.reserve(traces);
@@ -86,14 +82,12 @@ impl OutlineBuilder {
     }
 
     /// The number of a trace.
-    #[doc(hidden)]
     pub fn trace(&mut self, id: u128) -> u32 {
         self.traces.number(id)
     }
 
     /// Adds the fields of a span that an outline has.
     #[inline(always)]
-    #[doc(hidden)]
     pub fn span(&mut self, trace: u32, span: &NewSpan, has_failed: bool) {
         let NewSpan { name, kind, status_code, trace_state, .. } = *span;
         let traits = self.number_of(SpanTraits { name, kind, status_code, trace_state, ..SpanTraits::default() });
@@ -114,7 +108,6 @@ impl OutlineBuilder {
 
     /// `shared` has the strings, attributes and resources, but no spans. The other columns are zeros, which take no memory
     /// until they are read. No span is undecided.
-    #[doc(hidden)]
     pub fn finish(self, shared: StoreBuilder) -> SpanStore {
         let count = self.spans.trace.len();
         let spans = SpanColumns {

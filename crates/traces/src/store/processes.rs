@@ -58,7 +58,6 @@ const FINGERPRINTED_HOST: [&str; 4] = ["k8s.node.name", "host.id", "host.name", 
 
 /// What findings call a clock.
 #[derive(Clone, PartialEq, Eq, PartialOrd, Ord)]
-#[doc(hidden)]
 pub struct ClockName {
     pub shown: String,
     /// For fingerprints: a name that stays the same across runs, unlike that of an instance.
@@ -68,13 +67,11 @@ pub struct ClockName {
 impl SpanStore {
     /// One for each of the [`resources`](Self::resources), computed once.
     #[inline]
-    #[doc(hidden)]
     pub fn process_identities(&self) -> &[ProcessIdentity] {
         self.processes.get_or_init(|| identify(self))
     }
 
     /// For each of the [`resources`](Self::resources), the one that stands for its process.
-    #[doc(hidden)]
     pub fn process_resources(&self) -> impl Iterator<Item = &Resource> {
         self.process_identities().iter().map(|process| &self.resources[process.representative as usize])
     }
@@ -90,7 +87,6 @@ impl SpanStore {
     }
 
     /// The short name with namespace and service, since an instance id is unique only within those.
-    #[doc(hidden)]
     pub fn full_process_name(&self, resource: usize) -> String {
         let Resource { service, instance, .. } = self.resources[resource];
         let namespace = self.process_identities()[resource].namespace;
@@ -114,7 +110,6 @@ impl SpanStore {
     }
 
     /// By resource: the name of its machine, else of its instance, else of its service.
-    #[doc(hidden)]
     pub fn clock_names(&self) -> Vec<ClockName> {
         let keys = self.keys(&FINGERPRINTED_HOST);
         let names = self.resources.iter().zip(self.process_identities()).map(|(resource, process)| {
@@ -156,14 +151,12 @@ impl SpanStore {
 impl<'a> StoredSpan<'a> {
     /// What the span's resource says about its process.
     #[inline]
-    #[doc(hidden)]
     pub fn process_identity(self) -> &'a ProcessIdentity {
         &self.store().process_identities()[self.resource_id().index()]
     }
 
     /// The resource that stands for the span's process. Spans ran in one process if these are equal.
     #[inline]
-    #[doc(hidden)]
     pub fn process_id(self) -> ResourceId {
         ResourceId(self.process_identity().representative)
     }

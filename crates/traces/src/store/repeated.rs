@@ -13,7 +13,6 @@ const AHEAD: usize = 16;
 
 /// The lists that were read last, by the name of what has them.
 #[derive(Debug, Default)]
-#[doc(hidden)]
 pub struct Repeated {
     lists: Vec<List>,
     /// How the list that is being read differs from the known one.
@@ -43,7 +42,6 @@ impl List {
 
 /// An attribute in the text of a list, with what separates it from the next one.
 #[derive(Clone, Copy, Debug)]
-#[doc(hidden)]
 pub struct Part {
     pub attribute: (Sym, Packed),
     pub length: usize,
@@ -60,7 +58,6 @@ struct Change {
 }
 
 /// How far a list was read, in comparison with the known one.
-#[doc(hidden)]
 pub struct Progress {
     slot: usize,
     /// The known part that is expected next, and its place in the known text.
@@ -75,7 +72,6 @@ impl Repeated {
     }
 
     /// Begins to read the attributes of something with this name, and of this kind. Each attribute begins with `field`.
-    #[doc(hidden)]
     #[inline]
     pub fn begin(&mut self, field: u8, (name, kind): (Sym, i32)) -> Progress {
         if self.lists.is_empty() {
@@ -92,7 +88,6 @@ impl Repeated {
 
     /// The length of the known parts with which the text continues; they count as read.
     #[inline]
-    #[doc(hidden)]
     pub fn pass(&self, progress: &mut Progress, text: &[u8]) -> usize {
         let list = &self.lists[progress.slot];
         let (same, mut passed) = (common_length(text, &list.text[progress.start..]), 0);
@@ -108,7 +103,6 @@ impl Repeated {
 
     /// The part that is expected next, if the text begins with the bytes that precede its value; and their number.
     #[inline(always)]
-    #[doc(hidden)]
     pub fn head(&self, progress: &Progress, text: &[u8]) -> Option<((Sym, Packed), usize)> {
         let list = &self.lists[progress.slot];
         let part = list.parts.get(progress.next)?;
@@ -119,7 +113,6 @@ impl Repeated {
 
     /// Notes a part that is not known.
     #[inline(always)]
-    #[doc(hidden)]
     pub fn add(&mut self, progress: &mut Progress, part: Part) {
         if !self.all.is_empty() {
             return self.all.push(part.attribute);

@@ -10,7 +10,6 @@ impl SpanStore {
     }
 
     /// The same for the spans at these positions, in this order.
-    #[doc(hidden)]
     pub fn in_order(&self, kept: &[usize]) -> Self {
         let (mut spans, events, links) = self.columns_of(kept);
         // Traces are numbered in order of first appearance.

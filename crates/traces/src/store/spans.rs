@@ -114,7 +114,6 @@ words! { SpanKind:
 
 impl SpanKind {
     /// The kind that a word in a table names, in any case. SkyWalking has words of its own.
-    #[doc(hidden)]
     pub fn of_word(word: &str) -> Option<Self> {
         let of_skywalking = [("local", Self::Internal), ("entry", Self::Server), ("exit", Self::Client)];
         let mut names = Self::ALL.into_iter().map(|kind| (kind.id(), kind)).chain(of_skywalking);
@@ -291,7 +290,6 @@ impl SpanStore {
     }
 
     /// The symbols of those keys that any attribute has, in the given order.
-    #[doc(hidden)]
     pub fn keys(&self, names: &[&str]) -> Vec<Sym> {
         names.iter().filter_map(|name| self.key(name)).collect()
     }
@@ -322,7 +320,6 @@ impl SpanStore {
     }
 
     /// The symbols of some texts, which are added if they are new. O(all strings).
-    #[doc(hidden)]
     pub fn symbols(&mut self, texts: &[&str]) -> Vec<Sym> {
         self.strings.intern_all(texts)
     }
@@ -399,7 +396,6 @@ pub struct StoredSpan<'a> {
 
 impl<'a> StoredSpan<'a> {
     #[inline]
-    #[doc(hidden)]
     pub fn store(self) -> &'a SpanStore {
         self.store
     }

@@ -34,7 +34,6 @@ pub struct Strings {
 }
 
 /// The strings of a store that is only borrowed, and further ones.
-#[doc(hidden)]
 pub struct MoreStrings<'a> {
     known: &'a Strings,
     more: Vec<String>,

@@ -6,12 +6,10 @@ use std::collections::BTreeSet;
 use std::sync::Arc;
 
 /// A service, its namespace, the name of one of its spans, and the server in its URL, if any, or the route that it declares.
-#[doc(hidden)]
 pub type Name = [String; 4];
 
 /// What an analysis of some traces needs to know about all.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
-#[doc(hidden)]
 pub struct Synopsis {
     /// The start of the latest span.
     pub latest: u64,
@@ -30,7 +28,6 @@ pub(crate) struct Whole {
 }
 
 impl Synopsis {
-    #[doc(hidden)]
     pub fn merge(&mut self, other: Self) {
         self.latest = self.latest.max(other.latest);
         self.names.extend(other.names);

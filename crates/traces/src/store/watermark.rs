@@ -16,7 +16,6 @@ const MIN_RECORDING_SPANS: u64 = 100;
 
 /// All spans that ended until this time have been exported.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
-#[doc(hidden)]
 pub struct Watermark(u64);
 
 impl Watermark {
@@ -52,7 +51,6 @@ impl Watermark {
 
 impl SpanStore {
     /// That of the inputs, also if this store is a selection of them. O(spans) for the first call.
-    #[doc(hidden)]
     #[inline]
     pub fn watermark(&self) -> Watermark {
         let of_spans =
@@ -61,13 +59,11 @@ impl SpanStore {
     }
 
     /// Gives a partition the watermark of all spans.
-    #[doc(hidden)]
     pub fn set_watermark(&mut self, watermark: Watermark) {
         self.watermark_ns = watermark.0.into();
     }
 
     /// The start of the first span that has one. O(spans).
-    #[doc(hidden)]
     pub fn earliest_start(&self) -> Option<u64> {
         self.spans.start.iter().copied().filter(|start| *start > 0).min()
     }

@@ -104,7 +104,6 @@ impl Outage {
     }
 
     /// Each time in which the service was out.
-    #[doc(hidden)]
     pub fn periods(&self) -> impl Iterator<Item = OutagePeriod> {
         self.incidents.iter().map(|incident| {
             let symptoms = Symptoms { findings: vec![self.finding.fingerprint.clone()], ..Symptoms::default() };

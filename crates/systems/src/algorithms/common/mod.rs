@@ -50,7 +50,6 @@ pub use serving::{ExactlyOnce, Executed, Reader, Waiting, admit, answer, perform
 pub(crate) use stream::{Decoder, Encoder, Interruption, Streamed};
 pub(crate) use transfer::{Assembly, Pacing};
 pub use transfer::{Incoming, Outgoing, Piece, Reassembled};
-#[doc(hidden)]
 pub use workloads::sends_commands;
 pub use workloads::{APPEND, MIXED, READS};
 pub(crate) use workloads::{EXPIRY, MULTI_KEY, TRANSACTIONS};

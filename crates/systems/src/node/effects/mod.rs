@@ -53,7 +53,6 @@ pub trait Process: Send + 'static {
     }
 
     /// The state of the replicated log, if the server has exactly one.
-    #[doc(hidden)]
     fn log_status(&self) -> Option<LogStatus> {
         None
     }

@@ -13,7 +13,6 @@ pub struct TrueCauses {
     /// What the faults did, in order.
     pub effects: Vec<FaultEffect>,
     /// The breaches in detail, without those in which a server only stayed in a wrong state.
-    #[doc(hidden)]
     pub new_breaches: Vec<Breach>,
 }
 

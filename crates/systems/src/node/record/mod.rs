@@ -4,12 +4,10 @@
 //! ([`NodeClocks`]) are recorded too, for comparison. A vector clock has one component for each lane; a lane is one
 //! incarnation of a node, and lanes are numbered in the order in which they start.
 
-#[doc(hidden)]
 pub mod attributes;
 mod causes;
 mod spans;
 
-#[doc(hidden)]
 pub use causes::Breach;
 pub use causes::{FaultEffect, Harm, TrueCauses};
 pub use spans::{SpanRole, SpanRow};

@@ -122,7 +122,6 @@ pub static ALL: &[&Fault] = &[
 ];
 
 /// [`ALL`], and the kinds that a run has only if they are named.
-#[doc(hidden)]
 pub fn known() -> impl Iterator<Item = &'static Fault> {
     ALL.iter().copied().chain([&outage::FAULT])
 }
@@ -133,7 +132,6 @@ pub fn by_id(id: &str) -> Option<&'static Fault> {
 }
 
 /// The number of servers below which a kind of fault can't have an effect.
-#[doc(hidden)]
 pub fn fewest_servers(id: &str) -> u16 {
     match id {
         "ring" => 4,

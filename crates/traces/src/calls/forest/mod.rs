@@ -84,7 +84,6 @@ impl RequestTree {
 
 impl Family {
     /// The forest of the store, computed once. O(spans + links).
-    #[doc(hidden)]
     pub fn forest(&self, store: &SpanStore) -> &RequestForest {
         self.forest.get_or_init(|| Box::new(growth::grow(store, self)))
     }

@@ -149,14 +149,12 @@ impl<'a> Walk<'a> {
 
 impl Family {
     /// The same spans, arranged by who waits for whom. It is computed once, and is this family if nothing differs. O(spans).
-    #[doc(hidden)]
     #[inline]
     pub fn by_waits(&self, store: &SpanStore) -> &Self {
         self.by_waits.get_or_init(|| self.rearranged(store).map(Box::new)).as_deref().unwrap_or(self)
     }
 
     /// The kind that a span acts as in this family.
-    #[doc(hidden)]
     #[inline]
     pub fn kind(&self, span: StoredSpan<'_>) -> SpanKind {
         match &self.waiters {
@@ -171,21 +169,18 @@ impl Family {
     }
 
     /// The batches and jobs that a span waits for, although they are not its children. The last to end comes first.
-    #[doc(hidden)]
     #[inline]
     pub fn shared<'a>(&self, span: StoredSpan<'a>) -> impl ExactSizeIterator<Item = StoredSpan<'a>> {
         self.shares(span).iter().rev().map(move |share| span.store().span(share.span))
     }
 
     /// Whether the links of a span name the senders of messages, and not spans that wait for it.
-    #[doc(hidden)]
     #[inline]
     pub fn has_senders(&self, span: StoredSpan<'_>) -> bool {
         span.links().len() > 0 && self.waiters.as_ref().is_none_or(|waiters| !waiters.batches.contains(&span.index()))
     }
 
     /// How long a span ran. One that never ended ran at least as long as its children.
-    #[doc(hidden)]
     #[inline]
     pub fn duration(&self, span: StoredSpan<'_>) -> u64 {
         match &self.waiters {

@@ -7,7 +7,6 @@ use foldhash::HashSet;
 
 impl Family {
     /// Whether a span is one of the two ends of a background stream.
-    #[doc(hidden)]
     #[inline]
     pub fn is_stream(&self, span: StoredSpan<'_>) -> bool {
         self.streams.get_or_init(|| ends(span.store(), self)).contains(span.index())
@@ -15,7 +14,6 @@ impl Family {
 
     /// The roots of the requests that somebody waits for: no background streams, and not the
     /// span that covers the life of a process in a run of Causet's own.
-    #[doc(hidden)]
     pub fn awaited_requests<'a>(&self, store: &'a SpanStore) -> impl Iterator<Item = StoredSpan<'a>> {
         let is_lifetime = |root: StoredSpan<'_>| {
             root.name_text() == "incarnation"

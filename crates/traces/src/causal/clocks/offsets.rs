@@ -28,7 +28,6 @@ impl ClockOffsets {
     }
 
     /// The same if the processes of a machine share its clock.
-    #[doc(hidden)]
     pub fn of_hosts(store: &SpanStore, family: &Family) -> Self {
         let named = store.process_identities().iter().filter(|process| process.machine != Sym::EMPTY);
         let hosts = named.map(|process| (process.machine, process.clock)).collect();
@@ -36,7 +35,6 @@ impl ClockOffsets {
     }
 
     /// The clock that a span's times come from.
-    #[doc(hidden)]
     pub fn clock(&self, span: StoredSpan<'_>) -> ClockId {
         let process = span.process_identity();
         self.hosts.get(&process.machine).copied().unwrap_or(process.clock)
@@ -82,14 +80,12 @@ impl ClockOffsets {
     ///
     /// # Errors
     /// As for [`Self::from`].
-    #[doc(hidden)]
     pub fn to(&self, span: StoredSpan<'_>, others: &[StoredSpan<'_>]) -> Result<Vec<Option<i64>>, String> {
         self.along(&self.bounds.iter().map(|(&(from, to), &bound)| (to, from, bound)), span, others)
     }
 
     /// For each span, a number that it shares with all whose clocks the calls bound against its own, in both directions. `None` if
     /// there are no such calls, or if they contradict each other.
-    #[doc(hidden)]
     pub fn groups(&self, spans: &[StoredSpan<'_>]) -> Vec<Option<u32>> {
         let edges = self.bounds.keys().map(|&(from, to)| (from as u32, to as u32));
         let roots = component_roots(self.processes.len(), edges);

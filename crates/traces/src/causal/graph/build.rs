@@ -23,7 +23,6 @@ impl CausalGraph {
 
     /// The order without the edges between events that are closer than the resolution of their clock. The events of a process
     /// then form no chain, which vector clocks need.
-    #[doc(hidden)]
     pub fn beyond_resolution(store: &SpanStore) -> Self {
         Self::build(store, Some(&Resolutions::new(store)))
     }

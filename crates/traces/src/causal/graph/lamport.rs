@@ -11,7 +11,6 @@ use fixedbitset::FixedBitSet;
 
 /// Numbers of events and edges.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
-#[doc(hidden)]
 pub struct OrderSize {
     pub events: usize,
     pub certain: usize,

@@ -56,7 +56,6 @@ impl CausalOutline {
     }
 
     /// Numbers of events and edges; computed once.
-    #[doc(hidden)]
     pub fn size(&self, store: &SpanStore) -> OrderSize {
         self.order(store).0
     }

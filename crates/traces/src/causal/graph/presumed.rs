@@ -19,7 +19,6 @@ impl PresumedReplies {
 
 impl CausalGraph {
     /// By event of `to`: whether an event of `from` is before it if all presumed replies arrived.
-    #[doc(hidden)]
     pub fn may_follow_any(&self, from: &[EventId], to: &[EventId]) -> Vec<bool> {
         let limit = to.iter().map(|event| self.rank[event.index()]).max().unwrap_or(0);
         let seen = reached(from, &self.forward, &self.presumed.forward, |vertex| self.rank[vertex as usize] <= limit);

@@ -45,7 +45,6 @@ pub(super) fn namesakes(store: &SpanStore, first: usize) -> BTreeMap<(usize, Spa
 /// With B3 propagation, the client span and the server span of a call share an id. The server span gets a new id and becomes a
 /// child of the client span; the server's spans below the shared id become its children. Returns the new id and parent of
 /// each changed span from position `first` on.
-#[doc(hidden)]
 pub fn shared_ids(store: &SpanStore, first: usize) -> BTreeMap<usize, (SpanId, SpanId)> {
     let is = |kind: SpanKind, span: &usize| store.span(*span).kind() == kind;
     let mut shared = namesakes(store, first);

@@ -9,15 +9,10 @@ mod regenerated;
 mod route_list;
 mod routes;
 
-#[doc(hidden)]
 pub use super::synopsis::Name;
-#[doc(hidden)]
 pub use ids::shared_ids;
-#[doc(hidden)]
 pub use names::{Renamed, Renaming, store_of_names, telling_names};
-#[doc(hidden)]
 pub use route_list::{has_parameter, is_route, is_same_route, matches as fits_route};
-#[doc(hidden)]
 pub use routes::RoutedName;
 
 pub(crate) use names::unread_names;
@@ -28,7 +23,6 @@ use std::sync::Arc;
 
 /// What can be wrong with spans.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-#[doc(hidden)]
 pub enum Defect {
     CutTraceId,
     SpanInParts,
@@ -41,7 +35,6 @@ pub enum Defect {
 }
 
 /// A store with its repairs so far.
-#[doc(hidden)]
 pub struct Repaired<'a> {
     pub store: Cow<'a, SpanStore>,
     /// Each defect that was found, with the number of spans that had it.
@@ -53,7 +46,6 @@ const EPOCH_NS: u64 = 1_000_000_000_000_000;
 
 impl SpanStore {
     /// The spans of the application, without those by which the Redis hooks mark the life of a process.
-    #[doc(hidden)]
     pub fn without_marks(&self) -> Cow<'_, Self> {
         match self.marks().next() {
             None => Cow::Borrowed(self),
@@ -66,7 +58,6 @@ impl SpanStore {
     }
 
     /// The positions of those marks.
-    #[doc(hidden)]
     pub fn marks(&self) -> impl Iterator<Item = usize> {
         self.marks_from(0)
     }
@@ -78,7 +69,6 @@ impl SpanStore {
     }
 
     /// Repairs ids, parents and times. O(spans) if nothing is wrong.
-    #[doc(hidden)]
     pub fn repaired(&self) -> Repaired<'_> {
         let mut repaired = Repaired { store: self.without_marks(), defects: Vec::new() };
         repaired.apply(Defect::CutTraceId, ids::join_cut_traces);
@@ -90,7 +80,6 @@ impl SpanStore {
     }
 
     /// The same spans, at the same positions and with the same outcomes, named as in [`Renaming::declared`].
-    #[doc(hidden)]
     pub fn routed(&self, listed: &[String], keeps: impl Fn(RoutedName<'_>) -> bool) -> Repaired<'_> {
         let renaming = Renaming::declared(self, listed, keeps);
         let recorded = Repaired { store: Cow::Borrowed(self), defects: Vec::new() };
@@ -121,7 +110,6 @@ impl Repaired<'_> {
 
     /// Also repairs names: spans with a declared route, or else a guessed template, get it as their name, and services
     /// of one name in several namespaces are told apart.
-    #[doc(hidden)]
     pub fn with_names(mut self, renaming: &Renaming) -> Self {
         let routed = routes::RoutedNames::new(&self.store, &renaming.routes);
         self.apply(Defect::PathInName, |store| routed.apply(store));

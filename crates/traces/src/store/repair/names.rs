@@ -32,7 +32,6 @@ fn min_names(id_length: usize) -> usize {
 
 /// Which names are rewritten. Traces that are compared need the same.
 #[derive(Clone, Default, Serialize, Deserialize)]
-#[doc(hidden)]
 pub struct Renaming {
     pub(super) routes: Routes,
     pub(super) templates: Templates,
@@ -44,7 +43,6 @@ pub struct Renaming {
 
 /// What becomes of a recorded span name.
 #[derive(PartialEq, Eq, PartialOrd, Ord)]
-#[doc(hidden)]
 pub struct Renamed {
     /// If no route were declared.
     pub guessed: String,
@@ -115,7 +113,6 @@ impl Templates {
 
 impl Renaming {
     /// For the spans of some stores together.
-    #[doc(hidden)]
     pub fn of(stores: &[&SpanStore]) -> Self {
         let unread = Vec::from_iter(stores.iter().map(|store| unread_names(store)));
         let sides = stores.iter().zip(&unread).map(|(store, unread)| [*store, unread]);
@@ -137,7 +134,6 @@ impl Renaming {
 
     /// Only by the routes that the spans declare or the user has listed, without any guess. The names for which `keeps` is
     /// true stay as they were recorded.
-    #[doc(hidden)]
     pub fn declared(store: &SpanStore, listed: &[String], keeps: impl Fn(RoutedName<'_>) -> bool) -> Self {
         let side = [store, &unread_names(store)];
         let mut renaming = Self { routes: Routes::recorded_in(&[side]), ..Self::default() }.with_routes(listed);
@@ -148,7 +144,6 @@ impl Renaming {
     }
 
     /// The name of a recorded span, if its route is declared.
-    #[doc(hidden)]
     pub fn routed_name(&self, span: StoredSpan<'_>) -> Option<String> {
         self.routes.name(Owner::of(span), span.name_text())
     }
@@ -159,7 +154,6 @@ impl Renaming {
     }
 
     /// For the two sides of a comparison, which together reveal more ids than each one alone.
-    #[doc(hidden)]
     pub fn between(base: &SpanStore, head: &SpanStore) -> Self {
         let mut renaming = Self::of(&[base, head]);
         renaming.templates.add_regenerated([base, head]);
@@ -167,14 +161,12 @@ impl Renaming {
     }
 
     /// With the routes that the user has listed.
-    #[doc(hidden)]
     pub fn with_routes(mut self, routes: &[String]) -> Self {
         self.routes.listed = routes.iter().cloned().collect();
         self
     }
 
     /// What becomes of the names of a store, unless no route is declared.
-    #[doc(hidden)]
     pub fn routed_names(&self, store: &SpanStore) -> BTreeSet<Renamed> {
         if self.routes.is_empty() {
             return BTreeSet::new();
@@ -189,20 +181,17 @@ impl Renaming {
     }
 
     /// The same span names with the services of one side alone, since a reference may come from another namespace.
-    #[doc(hidden)]
     pub fn for_side(&self, side: &SpanStore) -> Self {
         Self { routes: self.routes.clone(), templates: self.templates.clone(), ..Self::of(&[side]) }
     }
 
     /// For the parts of some traces, given the [`store_of_names`] of all parts.
-    #[doc(hidden)]
     pub fn for_parts(self, names: &SpanStore) -> Self {
         Self { scattered: names.repaired().with_names(&self).store.scattered(), ..self }
     }
 
     /// Follows a reference that is already counted, given its services and operations: what is rewritten there is rewritten,
     /// and what is kept there is kept.
-    #[doc(hidden)]
     pub fn like<'a>(mut self, reference: impl Iterator<Item = [&'a str; 2]> + Clone) -> Self {
         self.routes.follow(reference.clone());
         self.templates.follow(reference.clone().map(|[_, name]| name));
@@ -226,7 +215,6 @@ fn namespace<'a>(store: &'a SpanStore, resource: &Resource) -> Option<&'a str> {
 }
 
 /// Enough names of a store to decide a [`Renaming`], also together with those of other stores.
-#[doc(hidden)]
 pub fn telling_names(store: &SpanStore) -> BTreeSet<Name> {
     let server = |span| store.url_server_text(span).unwrap_or_default();
     let mut seen = foldhash::HashSet::default();
@@ -274,7 +262,6 @@ impl Synopsis {
 }
 
 /// A store with a span for each name.
-#[doc(hidden)]
 pub fn store_of_names<'a>(names: impl Iterator<Item = &'a Name>) -> SpanStore {
     const UNSPECIFIED: i32 = 0;
     const CLIENT: i32 = 3;

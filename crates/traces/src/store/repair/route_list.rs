@@ -16,13 +16,11 @@ fn around_parameter(segment: &str) -> Option<[&str; 2]> {
 }
 
 /// Whether a segment is a parameter.
-#[doc(hidden)]
 pub fn has_parameter(path: &str) -> bool {
     path.split('/').any(|segment| around_parameter(segment).is_some())
 }
 
 /// Whether a path fits a route. Django's routes have no leading slash, and many routers ignore a trailing one.
-#[doc(hidden)]
 pub fn matches(route: &str, path: &str) -> bool {
     let [route, path] = [route, path].map(|text| text.trim_matches('/').split('/'));
     let fits = |(pattern, segment): (&str, &str)| match around_parameter(pattern) {
@@ -35,13 +33,11 @@ pub fn matches(route: &str, path: &str) -> bool {
 }
 
 /// Whether two routes differ at most in how they spell their parameters.
-#[doc(hidden)]
 pub fn is_same_route(one: &str, other: &str) -> bool {
     has_parameter(one) && matches(one, other) && matches(other, one)
 }
 
 /// Whether a text consists of literal segments and parameters, without a method or a wildcard.
-#[doc(hidden)]
 pub fn is_route(text: &str) -> bool {
     let is_literal = |part: &str| !part.contains([' ', '*', '{', '}', '<', '>']);
     text.split('/').all(|segment| around_parameter(segment).unwrap_or([segment, ""]).into_iter().all(is_literal))

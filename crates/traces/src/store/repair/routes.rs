@@ -58,7 +58,6 @@ pub(super) fn names_in(store: &SpanStore) -> impl Iterator<Item = (Owner<'_>, &s
 
 /// A recorded name, and the name that its route gives it.
 #[derive(Clone, Copy)]
-#[doc(hidden)]
 pub struct RoutedName<'a> {
     pub service: &'a str,
     pub recorded: &'a str,

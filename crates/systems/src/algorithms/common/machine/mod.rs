@@ -69,29 +69,24 @@ pub trait StateMachine: Wire + Default {
     }
 
     /// Gives a command the time at which a Raft leader proposes it, in milliseconds since 1970.
-    #[doc(hidden)]
     fn stamp(_command: &mut Self::Command, _now_ms: u64) {}
 
     /// If a deadline of the state is in this period, the command that deletes all that is overdue at its end.
-    #[doc(hidden)]
     fn expiry(&self, _period_ms: Range<u64>) -> Option<Self::Command> {
         None
     }
 
     /// Lists the parts of the state's encoding, so that it can be sent without encoding all of it in one step.
-    #[doc(hidden)]
     fn encode_parts(&self, out: &mut Encoder) {
         out.field(self);
     }
 
     /// Continues to decode those parts.
-    #[doc(hidden)]
     fn decode_parts(&mut self, input: &mut Decoder) -> Result<(), Interruption> {
         input.large_field(self)
     }
 
     /// The part of the state that a database can hold.
-    #[doc(hidden)]
     fn keyspace(&mut self) -> Option<&mut Keyspace> {
         None
     }
