@@ -4,12 +4,11 @@ use super::change::{Distinction, Timeline, TraceGroup};
 use super::input::is_zero;
 use super::waterfall::PathStep;
 use super::{
-    Changes, Comparison, Confidence, Coverage, Evidence, Finding, Incident, Judge, RootCause, ServerAccount,
+    Changes, Comparison, Confidence, Coverage, Finding, Incident, Judge, RootCause, ServerAccount,
     ServerFault, SpanRef, Waterfall,
 };
 use schemars::JsonSchema;
 use serde::{Deserialize, Deserializer, Serialize, Serializer};
-use std::borrow::Cow;
 
 /// The part of a report about traces.
 #[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize, JsonSchema)]
@@ -139,35 +138,24 @@ struct Numbered<F> {
 }
 
 fn numbered<S: Serializer>(findings: &[Finding], to: S) -> Result<S::Ok, S::Error> {
-    let number = |(at, finding)| Numbered { id: format!("F-{}", at + 1), finding: marked(finding) };
+    let number = |(at, finding)| Numbered { id: format!("F-{}", at + 1), finding };
     to.collect_seq(findings.iter().enumerate().map(number))
 }
 
-/// In JSON, evidence of this name stands for [`Finding::is_informational`].
-const INFORMATIONAL: &str = "informational";
-
-fn marked(finding: &Finding) -> Cow<'_, Finding> {
-    let mut marked = Cow::Borrowed(finding);
-    if finding.is_informational {
-        let mark = Evidence { name: INFORMATIONAL.to_owned(), value: 1.0, baseline: None, unit: String::new() };
-        marked.to_mut().evidence.push(mark);
-    }
-    marked
-}
-
+/// Reports up to 0.1.9 have no field for [`Finding::is_informational`], but a last piece of evidence with its name.
 fn findings<'de, D: Deserializer<'de>>(from: D) -> Result<Vec<Finding>, D::Error> {
     let mut findings = Vec::<Finding>::deserialize(from)?;
     for finding in &mut findings {
-        finding.is_informational = finding.evidence.pop_if(|number| number.name == INFORMATIONAL).is_some();
+        finding.is_informational |= finding.evidence.pop_if(|number| number.name == "informational").is_some();
     }
     Ok(findings)
 }
 
-/// In JSON, only the name of the instance shows [`RootCause::is_zone`].
+/// In reports up to 0.1.9, only the name of the instance shows [`RootCause::is_zone`].
 fn root_causes<'de, D: Deserializer<'de>>(from: D) -> Result<Vec<RootCause>, D::Error> {
     let mut causes = Vec::<RootCause>::deserialize(from)?;
     for cause in &mut causes {
-        cause.is_zone = cause.instance.as_ref().is_some_and(|name| name.starts_with("zone "));
+        cause.is_zone |= cause.instance.as_ref().is_some_and(|name| name.starts_with("zone "));
     }
     Ok(causes)
 }

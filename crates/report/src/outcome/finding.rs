@@ -63,7 +63,7 @@ pub struct Finding {
     /// The numbers behind the finding.
     pub evidence: Vec<Evidence>,
     /// Whether it is about the environment, which tests disturb on purpose, and so fails no job.
-    #[serde(skip)]
+    #[serde(rename = "informational", default, skip_serializing_if = "std::ops::Not::not")]
     pub is_informational: bool,
     /// Identifies the finding across runs. It depends on rule, service and operation, or on the two hosts whose clocks
     /// differ.

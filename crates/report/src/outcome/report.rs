@@ -191,12 +191,6 @@ impl Report {
 
         let (analysis, before) = (&mut self.analysis, &mut original.analysis);
         analysis.affected = before.affected.take();
-        for (finding, before) in analysis.findings.iter_mut().zip(&before.findings) {
-            finding.is_informational = before.is_informational;
-        }
-        for (cause, before) in analysis.root_causes.iter_mut().zip(&before.root_causes) {
-            cause.is_zone = before.is_zone;
-        }
         for (coverage, before) in analysis.trace_coverage.iter_mut().zip(&before.trace_coverage) {
             coverage.stress_like(before);
         }

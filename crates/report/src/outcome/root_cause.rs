@@ -16,7 +16,7 @@ pub struct RootCause {
     /// The affected instances, if other instances of the service are not affected.
     pub instance: Option<String>,
     /// Whether the instance is a whole zone.
-    #[serde(skip)]
+    #[serde(rename = "zone", default, skip_serializing_if = "std::ops::Not::not")]
     pub is_zone: bool,
     /// The other service, if only the connection between the two is affected.
     #[serde(default, skip_serializing_if = "Option::is_none")]
