@@ -53,7 +53,10 @@ pub(super) fn verdict(check: &Prepared<'_>, property: &PropertyEntry, budget: &B
 /// Whether the isolation engine finds no violation of a property, but leaves the pass to the far slower general search because
 /// an append ran across the start.
 pub(super) fn is_only_unproven(check: &Prepared<'_>, property: &PropertyEntry) -> bool {
-    let Some(level) = level_of(property).filter(|_| check.has_transactions()) else { return false };
+    if !check.has_transactions() {
+        return false;
+    }
+    let Some(level) = level_of(property) else { return false };
     let Ok(analysis) = analysis(check) else { return false };
     analysis.only_doubts_early_append() && !matches!(analysis.judge(level, &check.query.budget), Verdict::Violated(_))
 }

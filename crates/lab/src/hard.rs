@@ -6,9 +6,13 @@ use causet_systems::node::{Mutant, Random, System, SystemOption};
 use causet_systems::sim::SECOND;
 use causet_systems::sim::faults::{self, Fault};
 
+/// The options that make algorithms behave as on real servers. A third of the seeds has them all: that is what users run, but with
+/// its backoffs and early snapshots, it takes more seeds to reach a rare bug.
+const OF_REAL_SERVERS: [&str; 6] = ["transfer", "flush", "rows", "colocated", "large-log", "attempt-timeout"];
+
 impl Experiment {
     /// A stress test: the seed chooses the size of the cluster, the load, the workload, the options and many faults.
-    /// Every second run has the options without which the known bug may have no effect.
+    /// Every second run has the options and the workload without which the known bug may have no effect.
     pub fn hard(system: &'static dyn System, seed: u64, mutant: Option<&'static Mutant>) -> Self {
         let about = system.about();
         let mut random = Random::stream(seed, "hard");
@@ -38,14 +42,7 @@ impl Experiment {
         {
             kinds.push((**fault, fault.knob.default));
         }
-        let mut options: Vec<(String, String)> = about.options.iter().filter_map(|option| draw(option, seed)).collect();
-        if let Some(mutant) = mutant
-            && seed.is_multiple_of(2)
-        {
-            let needed = witness::options(mutant);
-            options.retain(|(name, _)| needed.iter().all(|(other, _)| other != name));
-            options.extend(needed);
-        }
+        let options = about.options.iter().filter_map(|option| draw(option, seed)).collect();
         let burst = *random.pick(&[1, 1, 10, 40]).unwrap_or(&1);
         let faults = if style == 0 { FaultStyle::Plain } else { FaultStyle::Ambushes };
         let mut experiment = Self {
@@ -62,8 +59,13 @@ impl Experiment {
             options,
             ..Self::new(system, seed)
         };
-        if let Some(needed) = mutant.and_then(witness::workload) {
-            experiment.workload = needed;
+        if let Some(mutant) = mutant
+            && seed.is_multiple_of(2)
+        {
+            let needed = witness::options(mutant);
+            experiment.options.retain(|(name, _)| needed.iter().all(|(other, _)| other != name));
+            experiment.options.extend(needed);
+            experiment.workload = witness::workload(mutant).unwrap_or(experiment.workload);
         }
         let mut random = Random::stream(seed, "dense style");
         if random.chance(0.3) { experiment.dense(&mut random) } else { experiment }
@@ -88,5 +90,11 @@ impl Experiment {
 fn draw(option: &SystemOption, seed: u64) -> Option<(String, String)> {
     let mut random = Random::stream(seed, option.name);
     let value = random.pick(option.tries)?;
-    random.chance(0.6).then(|| (option.name.to_owned(), (*value).to_owned()))
+
+    let is_drawn = if OF_REAL_SERVERS.contains(&option.name) {
+        Random::stream(seed, "like real servers").below(3) == 0
+    } else {
+        random.chance(0.6)
+    };
+    is_drawn.then(|| (option.name.to_owned(), (*value).to_owned()))
 }
