@@ -282,6 +282,13 @@ fn links_lead_to_files_and_headings_that_exist() {
 }
 
 #[test]
+fn the_npm_package_has_the_version_of_the_project() {
+    let package: serde_json::Value =
+        serde_json::from_slice(&fs::read("integrations/node/package.json").unwrap()).unwrap();
+    assert_eq!(package["version"], env!("CARGO_PKG_VERSION"));
+}
+
+#[test]
 fn the_readme_is_short_and_leads_to_each_page() {
     let readme = fs::read_to_string("README.md").unwrap();
     assert!(readme.lines().count() < 200);

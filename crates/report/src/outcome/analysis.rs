@@ -4,8 +4,8 @@ use super::change::{Distinction, Timeline, TraceGroup};
 use super::input::is_zero;
 use super::waterfall::PathStep;
 use super::{
-    Changes, Comparison, Confidence, Coverage, Finding, Incident, Judge, RootCause, ServerAccount,
-    ServerFault, SpanRef, Waterfall,
+    Changes, Comparison, Confidence, Coverage, Finding, Incident, Judge, RootCause, ServerAccount, ServerFault,
+    SpanRef, Waterfall,
 };
 use schemars::JsonSchema;
 use serde::{Deserialize, Deserializer, Serialize, Serializer};
