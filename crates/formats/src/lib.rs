@@ -39,6 +39,7 @@ pub use traces::otlp::export_request;
 pub use traces::shiviz::log_regex;
 
 use causet_checkers::history::{History, HistoryBuilder, Value};
+use causet_report::outcome::{Ignored, Skipped};
 use causet_report::registry::Entry;
 use causet_traces::store::{Drawing, Flames, OrderedEvent, SpanStore, StoreBuilder};
 use std::io;

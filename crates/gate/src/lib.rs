@@ -6,6 +6,8 @@
 //!
 //! Only what `causet` exports is an API.
 
+#![allow(missing_docs, reason = "only what `causet` exports is an API")]
+
 #[macro_use]
 extern crate causet_report;
 

@@ -4,6 +4,8 @@
 //! `inputs::spill` repeats a verb in partitions if the measured memory asks for it; `any_size` has such verbs, and `fold_traces` for
 //! new ones.
 
+#![allow(missing_docs, reason = "only what `causet` exports is an API")]
+
 mod any_size;
 #[cfg(feature = "backends")]
 mod backend;

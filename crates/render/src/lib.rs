@@ -5,6 +5,8 @@
 //!
 //! Only what `causet` exports is an API.
 
+#![allow(missing_docs, reason = "only what `causet` exports is an API")]
+
 #[macro_use]
 extern crate causet_report;
 
@@ -43,7 +45,7 @@ pub use printable::tame;
 pub use {
     headline::findings as findings_in_words,
     html::{live, search},
-    numbers::{counted, moment},
+    numbers::moment,
     onsets::{CommonOnset, Onset, announced_summaries},
     text::live::{news, news_as_json},
     text::ruling::last_line,

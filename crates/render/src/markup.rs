@@ -1,7 +1,6 @@
 //! Escaping for XML and HTML.
 
 use super::printable::is_wild;
-use causet_checkers::shorten;
 
 /// Escapes markup, and replaces characters that XML does not allow.
 pub(crate) fn escape(text: &str) -> String {
@@ -25,6 +24,7 @@ pub(crate) fn escape(text: &str) -> String {
 #[cfg(test)]
 mod tests {
     use super::*;
+    use causet_checkers::shorten;
 
     #[test]
     fn nothing_that_comes_in_ends_a_tag() {

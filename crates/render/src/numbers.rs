@@ -1,6 +1,4 @@
-//! Formats numbers for display: durations, counts, shares, times.
-
-use causet_report::units::{counted, show_count as count, show_duration as duration};
+//! Formats numbers for display: shares and times.
 
 /// A share as a percentage: `12.3 %`.
 pub(super) fn share(part: u64, whole: u64) -> String {
@@ -35,6 +33,7 @@ pub(super) fn time_of_event(nanos: i64) -> String {
 #[cfg(test)]
 mod tests {
     use super::*;
+    use causet_report::units::{counted, show_count as count};
 
     #[test]
     fn numbers_read_well() {

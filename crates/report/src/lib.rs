@@ -4,6 +4,8 @@
 //!
 //! Only what `causet` exports is an API.
 
+#![allow(missing_docs, reason = "only what `causet` exports is an API")]
+
 /// Appends a formatted line to a text, which can't fail.
 #[macro_export]
 macro_rules! put {

@@ -186,10 +186,10 @@ pub(super) fn check(test: &ClusterTest, run: Conducted, context: &Context) -> Re
     let is_own_model = test.request.as_ref().is_some_and(|request| request.program.is_some());
     // Of a database, the traces have only the clients' side.
     if test.command != "probe" && !is_own_model && report.answer() == Some(Answer::Violated) {
-        report.next.push(format!("causet why {}", super::analyze::quoted(&test.trial.out.to_string_lossy())));
+        report.next.push(format!("causet why {}", causet_pipeline::quoted(&test.trial.out.to_string_lossy())));
     }
     if let Some(level) = report.run.as_ref().and_then(|run| run.violated_level.clone()) {
-        let folder = super::analyze::quoted(&test.trial.out.to_string_lossy());
+        let folder = causet_pipeline::quoted(&test.trial.out.to_string_lossy());
         report.next.push(format!("causet check {folder} --property {level}"));
     }
     report

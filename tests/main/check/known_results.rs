@@ -1,7 +1,8 @@
 //! Data with known results: recorded histories, OTLP quirks, registry examples.
 
+use crate::analyze::recordings;
 use crate::kit::{Desk, Draws, Launch, Random, causet, decoded, encoded, files_of_type};
-use crate::{public_data, recordings};
+use crate::public_data;
 use causet_analyses::detect::{self, Settings, Tallies, View};
 use causet_checkers::{Query, check};
 use causet_formats::{self as formats, Reading, by_id};

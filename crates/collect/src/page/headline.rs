@@ -2,8 +2,9 @@
 
 use super::store_check::Progress;
 use super::verdicts::ShownVerdicts;
-use causet_render::{counted, findings_in_words};
+use causet_render::findings_in_words;
 use causet_report::outcome::{Answer, IncidentStatus, LiveIncident, Report};
+use causet_report::units::counted;
 use causet_traces::private::Privacy;
 
 /// The services of open incidents that are named.

@@ -167,7 +167,7 @@ struct Losses {
 impl Losses {
     fn push(&mut self, at: At, reason: impl Into<Cow<'static, str>>) {
         self.total += 1;
-        if self.told.len() < crate::Skipped::KEPT {
+        if self.told.len() < causet_report::outcome::Skipped::KEPT {
             self.told.push((at, reason.into()));
         }
     }

@@ -2,8 +2,9 @@
 
 use super::more;
 use crate::style::{DIM, HEAD, ODD, mark};
-use crate::{Look, numbers, pairs};
+use crate::{Look, pairs};
 use causet_report::outcome::{Answer, PairOutcome, ProvokedPair, Report};
+use causet_report::units::{counted, show_duration};
 use std::collections::BTreeSet;
 
 /// How many undecided pairs are named without `-v`, and how many further pairs of one harm.
@@ -102,18 +103,18 @@ fn masks(out: &mut String, report: &Report) {
 
 fn effort(out: &mut String, report: &Report) {
     let Some(coverage) = &report.pair_coverage else { return };
-    let time = |milliseconds: f64| numbers::duration((milliseconds * 1e6) as u64);
+    let time = |milliseconds: f64| show_duration((milliseconds * 1e6) as u64);
     let restores = match report.pairs.iter().flatten().any(|pair| pair.test.is_some()) {
-        true => format!(" in {} of the tests", numbers::counted(coverage.restores, "fork")),
-        false => format!(", and {} for {}", time(coverage.restores_ms), numbers::counted(coverage.restores, "restore")),
+        true => format!(" in {} of the tests", counted(coverage.restores, "fork")),
+        false => format!(", and {} for {}", time(coverage.restores_ms), counted(coverage.restores, "restore")),
     };
     put!(
         out,
         "{DIM}{} of {} wrote; the search took {}: {} for {}{restores}{DIM:#}",
         coverage.writing_requests,
-        numbers::counted(coverage.recorded_requests, "recorded request"),
+        counted(coverage.recorded_requests, "recorded request"),
         time(coverage.search_ms),
         time(coverage.requests_ms),
-        numbers::counted(coverage.replayed_requests, "request"),
+        counted(coverage.replayed_requests, "request"),
     );
 }
