@@ -85,9 +85,10 @@ impl<'h> IsolationAnalysis<'h> {
         Self { transactions, past, graph, cycles, initial: None, table: None, guesses, with_twins }
     }
 
-    /// Whether all that keeps a level from holding, if it has no anomaly, is an append across the start of the recording.
-    pub(crate) fn only_doubts_early_append(&self) -> bool {
-        self.transactions.only_doubts_early_append
+    /// Whether no level can hold because it is unclear which elements a list had when the recording began.
+    pub(crate) fn doubts_start_of_list(&self) -> bool {
+        let Transactions { assumed_initial, keys, .. } = &self.transactions;
+        assumed_initial.is_some_and(|(key, _)| keys[key as usize].list)
     }
 
     /// Whether the history satisfies a level.

@@ -160,8 +160,6 @@ pub(super) struct Transactions<'h> {
     pub(super) findings: Vec<Finding>,
     /// Why no level can be proven to hold, even if no anomaly was found.
     pub(super) unsure: Option<String>,
-    /// Whether the only such reason is an append that began before the recording, and came before older elements.
-    pub(super) only_doubts_early_append: bool,
     /// The key and value of a read that only an unstated initial value explains.
     pub(super) assumed_initial: Option<(u32, u32)>,
     /// Whether a register's value was read that several transactions wrote.
@@ -194,7 +192,6 @@ impl<'h> Transactions<'h> {
             commit_order: OnceLock::new(),
             findings: Vec::new(),
             unsure: None,
-            only_doubts_early_append: false,
             assumed_initial: None,
             is_ambiguous: false,
             ambiguous_reads: Vec::new(),

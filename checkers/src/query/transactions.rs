@@ -51,14 +51,14 @@ pub(super) fn verdict(check: &Prepared<'_>, property: &PropertyEntry, budget: &B
 }
 
 /// Whether the isolation engine finds no violation of a property, but leaves the pass to the far slower general search because
-/// an append ran across the start.
+/// it does not know how a list began.
 pub(super) fn is_only_unproven(check: &Prepared<'_>, property: &PropertyEntry) -> bool {
     if !check.has_transactions() {
         return false;
     }
     let Some(level) = level_of(property) else { return false };
     let Ok(analysis) = analysis(check) else { return false };
-    analysis.only_doubts_early_append() && !matches!(analysis.judge(level, &check.query.budget), Verdict::Violated(_))
+    analysis.doubts_start_of_list() && !matches!(analysis.judge(level, &check.query.budget), Verdict::Violated(_))
 }
 
 fn analysis<'c, 'h>(check: &'c Prepared<'h>) -> &'c Result<IsolationAnalysis<'h>, Unsupported> {

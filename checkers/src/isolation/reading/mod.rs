@@ -437,17 +437,12 @@ fn read_lists(reading: &mut Reading<'_>) {
     }));
 
     // No dependency says whether a reader may lag behind the start, or an append may precede it.
-    let mut after_early_append = None;
     for read in &lists {
-        match last_old[read.key as usize] {
-            Some((at, _, value)) if read.items.len() <= at => reading.assume_initial(read.key, value),
-            Some((_, false, value)) => after_early_append = after_early_append.or(Some((read.key, value))),
-            _ => {}
+        if let Some((at, is_prefix, value)) = last_old[read.key as usize]
+            && (read.items.len() <= at || !is_prefix)
+        {
+            reading.assume_initial(read.key, value);
         }
-    }
-    if let Some((key, value)) = after_early_append {
-        reading.made.only_doubts_early_append = reading.made.unsure.is_none();
-        reading.assume_initial(key, value);
     }
 
     reading.made.shown = longest.iter().map(|read| read.map_or(NONE, |read| read.reader)).collect();
