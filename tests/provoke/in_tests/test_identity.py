@@ -118,7 +118,8 @@ def test_a_second_session_secret_or_payout_comes_first(tmp_path):
 
     assert [gain(run, view) for view in ("enter", "reveal", "cash_out")] == ["session", "secret", "payout"]
     assert [pair["outcome"] for pair in run.pairs[:4]] == ["wrong-response"] * 3 + ["wrong-data"]
-    assert result(run, "leave") == ("serializable", None)
+    # Both succeed where a serial order gives one a 404, but the cookie that they get is no new session.
+    assert result(run, "leave") == ("wrong-response", "medium")
 
 
 def test_on_a_server_a_second_session_is_a_wrong_response(tmp_path):
@@ -134,7 +135,7 @@ def test_on_a_server_a_second_session_is_a_wrong_response(tmp_path):
             run = Provoked(project, *options, "--", "python", "-c", send)
         database.execute("DROP TABLE member")
 
-    assert (run.code, result(run, "enter")) == (0, ("wrong-response", "medium")), run.output
+    assert (run.code, result(run, "enter")) == (1, ("wrong-response", "high")), run.output
     assert "both requests get a session" in run.text
 
 
@@ -142,7 +143,9 @@ def test_equal_signed_tokens_fail_the_run(tmp_path):
     run = provoke(copy_of("identity", tmp_path), "refresh", "--nearby=0")
 
     assert (run.code, gain(run, "refresh")) == (1, "secret")
-    assert result(run, "refresh_claimed") == result(run, "devices/<key>") == ("serializable", None)
+    assert result(run, "refresh_claimed") == ("serializable", None)
+    # Both deletes succeed, but gain nothing.
+    assert result(run, "devices/<key>") == ("wrong-response", "medium")
 
 
 def test_a_double_delete_is_minor_unless_both_requests_gain(tmp_path):
