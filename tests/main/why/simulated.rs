@@ -100,12 +100,12 @@ fn no_more_is_claimed_than_the_records_show() {
         ("paxos", "read-not-completed", 133, Mechanism::UncommittedRead, None),
         // A read acknowledges nothing.
         ("paxos", "read-not-completed", 9, Mechanism::UncommittedRead, None),
-        // The new leader restarted, but a voter had the value on its disk.
-        ("zab", "no-history-check", 104, Mechanism::LostInHandover, None),
-        // The new leader restarted, but a majority had the value on disk.
-        ("raft", "no-up-to-date-check", 65, Mechanism::LostInHandover, None),
-        // All servers restarted right after the acknowledgment, but the value was on two disks. The lost decision has no value.
-        ("two-phase", "decision-not-logged", 17, Mechanism::BrokenTransaction, None),
+        // The new leader never got the value, which a majority had on disk.
+        ("zab", "no-history-check", 29, Mechanism::LostInHandover, None),
+        // The new leader restarted, but never had the value.
+        ("raft", "no-up-to-date-check", 58, Mechanism::LostInHandover, None),
+        // The lost decision has no value.
+        ("two-phase", "decision-not-logged", 21, Mechanism::BrokenTransaction, None),
         // Two servers that had the value restarted.
         ("two-phase", "vote-before-fsync", 3, Mechanism::LostInRestart, None),
     ] {
