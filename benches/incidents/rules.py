@@ -1,6 +1,6 @@
 """Measures what each rule of root causes buys: switches it off, and counts the answers that change.
 
-A FOLDER has labelled recordings (truth.json), field cases (cases.json as a list), incidents (labels.json), or the
+A FOLDER has labelled recordings (truth.json), regression cases (cases.json as a list), incidents (labels.json), or the
 runs of TraceBench (runs.json).
 With --tests, the test executable also runs its properties without each rule that the folders do not justify.
 """
@@ -83,7 +83,7 @@ def cases(folder: Path) -> Iterator[Case]:
     elif listing.exists():
         for case in json.loads(listing.read_text()):
             if case["args"][0] in ("analyze", "diff"):
-                yield Case(folder, "field cases", tuple(case["args"]), partial(grade_text, case))
+                yield Case(folder, "regression cases", tuple(case["args"]), partial(grade_text, case))
 
 
 def without(rules: list[str], command: list[str], folder: Path) -> Run:

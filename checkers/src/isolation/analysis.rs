@@ -85,7 +85,7 @@ impl<'h> IsolationAnalysis<'h> {
         Self { transactions, past, graph, cycles, initial: None, table: None, guesses, with_twins }
     }
 
-    /// Whether no level can hold because it is unclear which elements a list had when the recording began.
+    /// Whether the first doubt about a start, which keeps every level from holding, concerns the elements of a list.
     pub(crate) fn doubts_start_of_list(&self) -> bool {
         let Transactions { assumed_initial, keys, .. } = &self.transactions;
         assumed_initial.is_some_and(|(key, _)| keys[key as usize].list)

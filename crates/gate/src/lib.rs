@@ -1,7 +1,7 @@
 //! The gate: judges traces and histories by the checks and expectations of `causet.toml`.
 //!
 //! An expectation is parsed ([`causet_traces::conditions::syntax`]), the traces give evidence for it (`evidence.rs`), which merges across
-//! partitions, and it is evaluated ([`judge`]). [`baseline`] and [`suppress`] excuse known and accepted problems; [`rules`] converts
+//! partitions, and it is evaluated ([`judge`]). [`baseline`] and [`suppress`] excuse known and accepted problems; [`extraction`] converts
 //! configured extraction rules into those of [`causet_traces::extract`]. Only [`config`] reads a file, and nothing reads a clock.
 //!
 //! Only what `causet` exports is an API.
@@ -18,6 +18,7 @@ mod claims;
 pub mod complete;
 pub mod config;
 mod evidence;
+pub mod extraction;
 pub mod judge;
 mod keyed;
 mod latency;
@@ -29,7 +30,6 @@ mod per_trace;
 mod precedence;
 mod replaced;
 mod requests;
-pub mod rules;
 mod seen;
 mod service_calls;
 mod subject;

@@ -6,8 +6,8 @@ use causet_systems::node::{Mutant, Random, System, SystemOption};
 use causet_systems::sim::SECOND;
 use causet_systems::sim::faults::{self, Fault};
 
-/// The options that make algorithms behave as on real servers. A third of the seeds has them all: that is what users run, but with
-/// its backoffs and early snapshots, it takes more seeds to reach a rare bug.
+/// The options that make algorithms behave as on real servers. A third of the seeds have all of them, as users do. The others
+/// have none, and reach rare bugs sooner.
 const OF_REAL_SERVERS: [&str; 6] = ["transfer", "flush", "rows", "colocated", "large-log", "attempt-timeout"];
 
 impl Experiment {
@@ -97,4 +97,18 @@ fn draw(option: &SystemOption, seed: u64) -> Option<(String, String)> {
         random.chance(0.6)
     };
     is_drawn.then(|| (option.name.to_owned(), (*value).to_owned()))
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use causet_systems::algorithms;
+
+    #[test]
+    fn each_option_of_real_servers_has_values_to_draw() {
+        for name in OF_REAL_SERVERS {
+            let mut options = algorithms::ALL.iter().flat_map(|system| system.about().options);
+            assert!(options.any(|option| option.name == name && !option.tries.is_empty()), "{name}");
+        }
+    }
 }

@@ -6,7 +6,7 @@ use crate::cli::limits;
 use crate::cli::model::ModelArguments;
 use causet_checkers::{Clocks, Shrink, models};
 use causet_gate::config::{KeyOption, Loaded};
-use causet_gate::rules;
+use causet_gate::extraction;
 use causet_pipeline::for_check::checks_of_inputs;
 use causet_pipeline::plan::Plan;
 use causet_pipeline::{
@@ -187,7 +187,7 @@ impl Arguments {
         // Of the configuration, only the extraction rules, the ignored files, what fields mean, and the model are used.
         let loaded = self.configuration.load().map_err(|error| vec![error]);
         let of = |loaded: Option<Loaded>| match &loaded {
-            Some(loaded) => Ok((rules::rules(loaded)?, pipeline::plan::ignore_rules(loaded)?, loaded.clone())),
+            Some(loaded) => Ok((extraction::rules(loaded)?, pipeline::plan::ignore_rules(loaded)?, loaded.clone())),
             None => Ok(Default::default()),
         };
         let (rules, ignored, mut loaded): (_, _, Loaded) = match loaded.and_then(of) {

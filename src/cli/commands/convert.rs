@@ -129,7 +129,7 @@ fn convert(
 /// The rules of `[extract]`. A configuration that can't be loaded was reported before the inputs were read.
 fn extraction_rules(args: &Arguments) -> Result<Vec<Rule>, String> {
     let Ok(Some(loaded)) = args.configuration.load() else { return Ok(Vec::new()) };
-    causet_gate::rules::rules(&loaded)
+    causet_gate::extraction::rules(&loaded)
         .map_err(|errors| errors.iter().map(ToString::to_string).collect::<Vec<_>>().join("; "))
 }
 

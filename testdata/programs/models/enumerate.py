@@ -34,7 +34,7 @@ def step(state, op):
     return [state] if op.unknown or op.output == (op.key in keys) else []
 def partition(op): return op.key.split("/")[0]
 """
-EXAMPLES = Path(__file__).parents[2] / "examples/models"
+EXAMPLES = Path(__file__).parents[3] / "examples/models"
 BOOLEANS, NOTHING = [True, False], [None]
 # The source, the options, and for each function its inputs and its outputs.
 MODELS = {

@@ -6,6 +6,7 @@ mod calls;
 mod cases;
 mod claims;
 mod critical_paths;
+mod detectors;
 mod faulty_servers;
 mod incidents;
 mod linked_jobs;

@@ -11,6 +11,7 @@ mod collector_files;
 mod denied;
 mod envelopes;
 mod exporters;
+mod formats;
 mod fuzzing;
 mod limits;
 mod logs;

@@ -1,5 +1,6 @@
 //! The formats of reports.
 
 mod html_page;
+mod json;
 mod markdown;
 mod validity;

@@ -196,8 +196,9 @@ fn fixtures_from_dumps_on_mysql() {
 
     let application = Application::start(&database, Workers::Many, |_, _, _| Ok(Reply::Status(200)));
     let notes =
-        Ending::of(database.provoke(&application).args(["--", "true"])).expect(4, "restored the database").notes;
+        Ending::of(database.provoke(&application).args(["--", "true"])).expect(4, "no request came through").notes;
     assert!(!notes.contains("not watched"), "{notes}");
+    assert_eq!(own_dump(&database), first_state);
 }
 
 #[test]

@@ -12,7 +12,7 @@ use causet_formats::input::{self, IgnoreRules};
 use causet_formats::{KeyMode, json_value};
 use causet_gate::baseline::{self, KnownIssues};
 use causet_gate::config::{Check, Config, KeyOption, Loaded, ShrinkOption};
-use causet_gate::rules;
+use causet_gate::extraction;
 use causet_gate::suppress::{self, Suppression};
 use causet_gate::{self as gate, Expression};
 use causet_report::outcome::{
@@ -86,7 +86,7 @@ impl Plan {
     pub fn for_command(loaded: Loaded) -> Result<Self, Vec<InputError>> {
         let mut errors = globs(&loaded);
         let ignore = valid(ignore_rules(&loaded), &mut errors);
-        let rules = valid(rules::rules(&loaded), &mut errors);
+        let rules = valid(extraction::rules(&loaded), &mut errors);
         let expectations = expectations(&loaded, &mut errors);
         let thresholds = thresholds(&loaded, &mut errors);
         let checks = checks(&loaded, &Arc::new(rules), &mut errors);

@@ -283,7 +283,7 @@ impl Run<'_> {
     /// The number of spans with operations that no check covers.
     pub(super) fn unchecked_carriers(&self, store: &SpanStore) -> usize {
         let Some(is_selected) = selection::selected_by_any(&self.plan.loaded, store) else { return 0 };
-        let rules = causet_gate::rules::rules(&self.plan.loaded).unwrap_or_default();
+        let rules = causet_gate::extraction::rules(&self.plan.loaded).unwrap_or_default();
         let extracted = extract::extract(store, &rules, json_value);
         let is_checked: Vec<bool> = store.inputs().iter().map(|path| self.is_checked(path)).collect();
         let is_unchecked = |span: &usize| store.span(*span).position().input().is_none_or(|input| !is_checked[input]);

@@ -13,7 +13,7 @@ use causet_collect::{
 };
 use causet_formats::edited::read_text;
 use causet_gate::config::{FailOn, Loaded};
-use causet_gate::rules;
+use causet_gate::extraction;
 use causet_pipeline::plan::Plan;
 use causet_pipeline::{CheckOptions, OperationOrder, clocks_within};
 use causet_platform::external::ModelProgram;
@@ -434,7 +434,7 @@ fn checks(args: &Arguments, loaded: Option<&Loaded>, plan: Option<&Plan>) -> Res
         );
     }
     if !properties.is_empty() {
-        let rules = loaded.map(rules::rules).transpose().map_err(|errors| lines(&errors))?.unwrap_or_default();
+        let rules = loaded.map(extraction::rules).transpose().map_err(|errors| lines(&errors))?.unwrap_or_default();
         let (properties, model, rules) = (properties.clone(), model.clone(), Arc::new(rules));
         let model_options = args.live.model_option.clone();
         let options = CheckOptions { properties, model, model_options, rules, ..CheckOptions::default() };

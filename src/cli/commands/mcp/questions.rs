@@ -6,7 +6,7 @@ use crate::cli::{args, passwords};
 use causet_checkers::no_such;
 use causet_formats::input::{self, InputPlace};
 use causet_gate::config::Loaded;
-use causet_gate::rules::rules;
+use causet_gate::extraction::rules;
 use causet_pipeline::explorer::{Explorer, Scope};
 use causet_pipeline::{self as pipeline, CheckOptions, DiffOptions, Inputs, RaceOptions};
 use causet_render::{self as report, Look};
