@@ -1,8 +1,9 @@
 #!/usr/bin/env python3
 """Tests the fault `power-loss` from both sides, and prints the results.
 
-Each wrong node of testdata/programs/nodes/crash_safety.py must be caught within a minute, and its correction must hold. Each
-durable store must hold through a number of power losses, of which only those after an acknowledged write count.
+Each wrong node of testdata/programs/nodes/crash_safety.py must be caught within a minute, and its correction must
+hold. Each durable store must hold through a number of power losses, of which only those after an acknowledged write
+count.
 """
 
 from __future__ import annotations

@@ -68,7 +68,10 @@ def test_events_keep_their_order_and_their_times(tmp_path: Path) -> None:
 
 
 def test_each_file_of_a_folder_has_its_own_result() -> None:
-    assert {result["verdict"] for result in same_check(TESTDATA / "histories/generated")["results"]} == {"holds", "violated"}
+    assert {result["verdict"] for result in same_check(TESTDATA / "histories/generated")["results"]} == {
+        "holds",
+        "violated",
+    }
 
 
 def test_files_of_clients_are_merged(tmp_path: Path) -> None:
@@ -225,7 +228,14 @@ def test_a_hot_key_is_named(tmp_path: Path) -> None:
     ],
 )
 def test_options_that_need_all_keys_are_refused_before_an_engine_starts(flag: str, reason: str) -> None:
-    command = [causet.executable(), "cluster", "--engine=no-such-engine", "check", TESTDATA / "histories/generated/kv", flag]
+    command = [
+        causet.executable(),
+        "cluster",
+        "--engine=no-such-engine",
+        "check",
+        TESTDATA / "histories/generated/kv",
+        flag,
+    ]
     assert reason in error(report(command))
 
 
