@@ -20,7 +20,7 @@ pub use polars;
 /// | `failed` | `Boolean` | whether the span counts as an error in reports |
 ///
 /// Each of `attributes` adds a column with the attribute of the span, or else of its resource, or else null;
-/// [`attribute_keys`](super::attribute_keys) lists all. Its type is `Boolean`, `Int64` or `Float64` if that holds all values
+/// [`attribute_keys`](causet_traces::conditions::attribute_keys) lists all. Its type is `Boolean`, `Int64` or `Float64` if that holds all values
 /// exactly, and otherwise `String`, with lists and maps as JSON. An attribute with the name of a column above is named
 /// `attribute("status")`.
 ///
