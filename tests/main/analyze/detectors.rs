@@ -69,6 +69,7 @@ fn tallies_of_parts_merge_into_that_of_the_whole() {
         stores.push((detector.entry.id.to_owned(), example(detector, "firing").spans.finish()));
     }
     stores.extend(recordings::normal_traffic().into_iter().map(|(system, store)| (system.to_owned(), store.clone())));
+
     // Low thresholds, so that recorded traffic has findings too.
     let mut settings = Settings::default();
     for text in [
@@ -84,15 +85,18 @@ fn tallies_of_parts_merge_into_that_of_the_whole() {
     let tallies = |store: &SpanStore| {
         Tallies::new(&View::until(store, &CausalGraph::new(store), &settings, &Default::default()), &settings)
     };
+
     for (name, store) in stores {
         let whole = tallies(&store);
         let findings = whole.judge(None, &settings);
         assert!(!findings.is_empty(), "{name}");
+
         let traces = store.traces().len();
         for seed in (0..3usize).step_by(crate::sized(2, 1)) {
             // Random groups; in the last round groups by time, like the windows of a live stream.
             let random = |trace: usize| Random::new((seed * traces + trace) as u64).index(10);
             let group = |trace: usize| if seed == 2 { trace * 10 / traces } else { random(trace) };
+
             let mut parts: Vec<Tallies> = groups(&store, 10, group).iter().map(tallies).collect();
             parts.rotate_left(seed * 3);
             let mut merged = Tallies::default();

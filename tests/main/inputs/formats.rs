@@ -68,7 +68,7 @@ fn every_format_that_writes_reads_back_what_it_wrote() {
         let back = decoded(id, bytes);
         assert!(back.skipped.is_empty(), "{id}: {:?}", back.skipped);
         assert_eq!(back.spans.len(), spans.len(), "{id}");
-        assert!(json(back) == expected || !format.loses.is_empty(), "{id}");
+        assert!(json(back) == expected, "{id}");
     }
 }
 
