@@ -1,5 +1,5 @@
 #!/usr/bin/env bash
-# benches/accuracy.sh CAUSET [INCIDENTS]: measures the repeatable figures of docs/accuracy.md with an optimized binary.
+# benches/accuracy.sh CAUSET [INCIDENTS]: measures the repeatable figures of docs/reference/accuracy.md with an optimized binary.
 # INCIDENTS is a directory of labeled incidents for `causet eval rca`; benches/README.md says how to get those of Nezha.
 set -euo pipefail
 causet=$(realpath "${1:?usage: benches/accuracy.sh CAUSET [INCIDENTS]}")

@@ -1,5 +1,5 @@
 #!/usr/bin/env bash
-# benches/performance.sh CAUSET [OPTION OF peers.py…]: measures the figures of docs/performance.md with an optimized binary.
+# benches/performance.sh CAUSET [OPTION OF peers.py…]: measures the figures of docs/reference/performance.md with an optimized binary.
 # Without --porcupine, --test-data and --duckdb, it measures Causet alone. benches/README.md describes these peers.
 set -euo pipefail
 causet=$(realpath "${1:?usage: benches/performance.sh CAUSET [OPTION OF peers.py…]}")

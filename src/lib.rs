@@ -159,5 +159,5 @@ pub use petgraph;
 
 /// Runs the examples of the manual as documentation tests.
 #[cfg(doctest)]
-#[doc = include_str!("../docs/library.md")]
+#[doc = include_str!("../docs/reference/library.md")]
 struct Manual;

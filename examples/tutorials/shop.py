@@ -1,4 +1,4 @@
-"""A shop of three services that export their spans with the OpenTelemetry SDK: docs/tutorials/traces.md.
+"""A shop of three services that export their spans with the OpenTelemetry SDK: docs/guide/ci.md.
 
 To stay small, the services share a process and call each other as functions. With --broken, one of them has a bug.
 """

@@ -1,4 +1,4 @@
-"""A Flask application with its test, and without any tracing: docs/tutorials/traces.md."""
+"""A Flask application with its test, and without any tracing: docs/guide/ci.md."""
 
 import sqlite3
 

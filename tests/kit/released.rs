@@ -49,7 +49,7 @@ pub fn elements(list: &Value) -> impl Iterator<Item = &Value> {
 #[track_caller]
 pub fn assert_none_lost(lost: impl IntoIterator<Item = impl ToString>) {
     let lost: Vec<String> = lost.into_iter().map(|name| name.to_string()).collect();
-    assert!(lost.is_empty(), "released, but gone (see docs/compatibility.md):\n{}", lost.join("\n"));
+    assert!(lost.is_empty(), "released, but gone (see docs/reference/compatibility.md):\n{}", lost.join("\n"));
 }
 
 /// A stored report deserializes, and one that is written today has all its fields.

@@ -13,7 +13,7 @@ from dataclasses import dataclass
 from pathlib import Path
 from typing import Any
 
-MANUAL = Path(__file__).resolve().parents[2] / "docs/collector.md"
+MANUAL = Path(__file__).resolve().parents[2] / "docs/reference/collector.md"
 ALERT = "CausetIncident"
 # Prometheus scrapes and evaluates every second, and each takes a moment.
 ALERT_WITHIN = 10

@@ -372,7 +372,7 @@ impl<'a> Inquiry<'a> {
             ["put", "put-if-absent", "setnx", "load-or-store"].into_iter().flat_map(|name| self.returned(name));
         if let Some((example, _)) = stores.find(|(_, op)| is_ambiguous(&op.input)) {
             let text = "the model map can't tell this value from a result with a flag, from `[old, new]` or from an \
-                        acknowledgment; record the values in another form, or write a model of your own (docs/models.md)";
+                        acknowledgment; record the values in another form, or write a model of your own (docs/reference/custom-models.md)";
             let question = Question::new(self.history, example, text);
             self.found.unread.push(Unread { question, may_explain: true, may_hide: true });
         }

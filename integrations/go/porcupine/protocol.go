@@ -8,7 +8,7 @@ import (
 	"io"
 )
 
-// protocolVersion is that of Causet's protocol for models, which docs/models.md describes.
+// protocolVersion is that of Causet's protocol for models, which docs/reference/custom-models.md describes.
 const protocolVersion = 1
 
 // server is the model of one run of Causet. It hands over the results of the searches, so Causet asks only for the steps

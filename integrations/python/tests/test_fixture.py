@@ -64,7 +64,7 @@ def run_pytest(path: Path, folder: Path) -> subprocess.CompletedProcess[str]:
 def test_the_quick_start_catches_its_stale_read_as_the_manual_says(tmp_path: Path) -> None:
     done = run_pytest(PACKAGE / "examples/test_stale_read.py", tmp_path)
     assert (done.returncode, " 1 failed in " in done.stdout) == (1, True), done.stdout
-    manual = (PACKAGE / "../../docs/recording.md").read_text(encoding="utf-8")
+    manual = (PACKAGE / "../../docs/reference/recorders.md").read_text(encoding="utf-8")
     reasons = [line for line in manual.splitlines() if line.startswith("    • ")]
     assert reasons
     assert [reason for reason in reasons if reason not in done.stdout] == []

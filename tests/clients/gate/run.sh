@@ -1,5 +1,5 @@
 #!/usr/bin/env bash
-# Tests `causet gate --run` with the agents of OpenTelemetry for Python and Node.js, as docs/gate.md#gating-a-test-command starts them.
+# Tests `causet gate --run` with the agents of OpenTelemetry for Python and Node.js, as docs/reference/gating.md#gating-a-test-command starts them.
 #
 #   tests/clients/gate/run.sh target/debug/causet
 #

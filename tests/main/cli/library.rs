@@ -199,7 +199,7 @@ fn operations_under_other_names_lead_to_a_suggestion() {
     let suggestion = "`update`: did you mean `put`? The model `kv` has get, put, append, delete, cas, list, \
         delete-range, multi-get, multi-put, multi-delete; if only the names differ from a model's (`causet list models`), \
         set `operations = { \"update\" = \"put\" }` in [history], which applies to JSON, CSV and Parquet \
-        (`causet convert FILE --to jsonl`); for a rule of your own, give --model FILE.py (docs/models.md)";
+        (`causet convert FILE --to jsonl`); for a rule of your own, give --model FILE.py (docs/reference/custom-models.md)";
     let report = pipeline::check(&data, &CheckOptions::default(), &context);
     assert_eq!(report.errors[0].message, suggestion);
     let options = CheckOptions { model: Some("kv".to_owned()), ..CheckOptions::default() };

@@ -10,7 +10,7 @@ fn sessions_are_as_recorded() {
     let sessions = trycmd::TestCases::new();
     sessions.case("testdata/cli/*.trycmd").case("README.md").case("docs/*.md").case("docs/reference/*.md");
     if crate::lacks(&["python3"]) {
-        sessions.skip("docs/models.md");
+        sessions.skip("docs/reference/custom-models.md");
     }
 }
 

@@ -45,7 +45,7 @@ fn known_recorders_show_their_stale_read() {
         ("s2.jsonl", "s2.toml", "\"tail\":5", "\"tail\":3"),
     ] {
         let text = |name: &str| fs::read_to_string(format!("{RECORDERS}/{name}")).unwrap_or_default();
-        assert!(fs::read_to_string("docs/mapping.md").unwrap().contains(&format!("{RECORDERS}/{config}")));
+        assert!(fs::read_to_string("docs/reference/mapping.md").unwrap().contains(&format!("{RECORDERS}/{config}")));
         let (history, config) = (text(file).replace(from, to), text(config));
         Desk::with(&[("h", history.as_bytes()), ("causet.toml", config.as_bytes())]).run("check h").exits(0);
     }

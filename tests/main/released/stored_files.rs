@@ -1,6 +1,6 @@
 //! What a release promises: the files that it stored still open, and the programs that follow its manual still work.
 //!
-//! The data in `testdata/released` comes from the released binary and manual, and never changes. See `docs/compatibility.md`.
+//! The data in `testdata/released` comes from the released binary and manual, and never changes. See `docs/reference/compatibility.md`.
 
 use crate::kit::released::{
     LATER_RELEASE, RELEASE, RELEASE_0_1_1, RELEASE_0_1_2, RELEASE_0_1_3, RELEASE_0_1_4, RELEASE_0_1_5, RELEASE_0_1_6,

@@ -247,7 +247,7 @@ def test_the_tutorial_shows_what_the_example_prints(tmp_path):
     root = Path(__file__).parents[3]
     project = Path(shutil.copytree(root / "examples/hints", tmp_path / "hints"))
     run = Provoked(project, "--", "pytest", PYTEST_ADDOPTS="-p no:django")
-    assert run.text in (root / "docs/tutorials/provoke.md").read_text()
+    assert run.text in (root / "docs/guide/races.md").read_text()
 
     source = project / "hints.py"
     source.write_text(source.read_text().replace("(id=player).one()", "(id=player).with_for_update().one()"))

@@ -313,7 +313,7 @@ fn a_model_runs_only_if_it_is_named() {
     let folder = Desk::with(&files);
     folder.write("h", tickets(&[0]));
     let error = error_of(run(&folder, &["check", "h"]));
-    assert!(error.contains("--model FILE.py (docs/models.md)"), "{error}");
+    assert!(error.contains("--model FILE.py (docs/reference/custom-models.md)"), "{error}");
     assert_eq!(run(&folder, &["check", "h", "--model", "model.py"]).0, 0);
     #[cfg(feature = "collect")]
     folder.run("collect --timeout 5s").warns("only the built-in models");

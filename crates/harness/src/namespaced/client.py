@@ -1,4 +1,4 @@
-"""Speaks Causet's client protocol (docs/clusters.md) for the Python file that is its argument.
+"""Speaks Causet's client protocol (docs/reference/cluster-files.md) for the Python file that is its argument.
 
 It needs only the standard library, of Python 3.8 or later.
 """

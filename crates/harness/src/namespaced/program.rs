@@ -1,5 +1,5 @@
 //! Clients that are programs of the user's: a Python file, or a command that speaks the protocol in
-//! `docs/clusters.md`.
+//! `docs/reference/cluster-files.md`.
 //!
 //! A process has one connection at a time. It is used again for the next one, unless it has missed a deadline.
 

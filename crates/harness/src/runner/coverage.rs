@@ -1,6 +1,6 @@
 //! What a run has tested, and whether that is enough for a pass to mean something.
 //!
-//! docs/run.md lists the main minimums. Final reads never count toward them. In addition, under `power-loss` with
+//! docs/reference/fault-injection.md lists the main minimums. Final reads never count toward them. In addition, under `power-loss` with
 //! `lin-kv`, one loss must directly follow a `write`, and one a successful `cas`. After a restart, a rejection counts
 //! as a response if some node rejected every operation before the first fault, as followers may.
 //!

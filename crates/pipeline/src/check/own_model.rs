@@ -12,7 +12,7 @@ use causet_traces::causal::span_ref;
 use causet_traces::store::ReadPosition;
 
 /// Ends a message about operations that no model knows.
-pub(crate) const ADVICE: &str = "for a rule of your own, give --model FILE.py (docs/models.md)";
+pub(crate) const ADVICE: &str = "for a rule of your own, give --model FILE.py (docs/reference/custom-models.md)";
 
 /// The most operations that an error names.
 const MAX_NAMED: usize = 8;

@@ -1,5 +1,5 @@
 //! Models in other processes: a Python file, or any program that speaks the protocol in
-//! `docs/models.md`.
+//! `docs/reference/custom-models.md`.
 //!
 //! Such a model is one more implementation of [`Model`](causet_checkers::models::Model), so it has the engines of the
 //! built-in ones. Its states stay in its process and travel as numbers.

@@ -1,4 +1,4 @@
-"""Speaks Causet's model protocol (docs/models.md) for the Python file that is its argument.
+"""Speaks Causet's model protocol (docs/reference/custom-models.md) for the Python file that is its argument.
 
 It needs only the standard library, of Python 3.8 or later.
 """
@@ -215,7 +215,7 @@ def load(path: str) -> types.ModuleType:
     exec(compile(source, path, "exec", dont_inherit=True), module.__dict__)
     for name, signature in ("initial", "initial()"), ("step", "step(state, op)"):
         if not callable(getattr(module, name, None)):
-            raise ModelError(f"it has no function `{signature}`; see docs/models.md")
+            raise ModelError(f"it has no function `{signature}`; see docs/reference/custom-models.md")
     return module
 
 

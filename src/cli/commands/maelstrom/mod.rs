@@ -1,6 +1,6 @@
 //! `causet maelstrom`: the harness of `causet run --bin` behind Maelstrom's command line, with its units and defaults.
 //!
-//! Differences from Maelstrom, beyond those in docs/run.md: `lin-kv` never repeats a value for a key. Each partition
+//! Differences from Maelstrom, beyond those in docs/reference/fault-injection.md: `lin-kv` never repeats a value for a key. Each partition
 //! cuts at least one link. The `kill` and `pause` faults take turns. A missed `--availability` violates
 //! `totally-available`. `--test-count` keeps only the last test's files. The SSH flags, `--leave-db-running` and
 //! `--logging-json` only cause a warning.

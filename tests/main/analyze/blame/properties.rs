@@ -85,7 +85,7 @@ fn assert_keeps_the_suspect_of(rewrite: Rewrite, chosen: Vec<(&(Truth, SpanStore
                         truth.services.iter().filter(|_| truth.file == "two-faults.otlp.zst").chain([before]);
                     same.any(|service| [service.clone(), name(service)].contains(&after.service))
                 }
-                // It slows requests just enough to be noticed, and docs/limits.md says that it may get lost.
+                // It slows requests just enough to be noticed, and docs/reference/limits.md says that it may get lost.
                 (Some(_), None) => {
                     truth.file == AMBIGUOUS && matches!(rewrite, Rewrite::Denser(_) | Rewrite::Surround(_))
                 }
