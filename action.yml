@@ -27,7 +27,7 @@ inputs:
     default: ""
 outputs:
   exit-code:
-    description: 0 holds, 1 violated, 2 error, 3 inconclusive, 4 nothing to check.
+    description: 0 holds, 1 violated, 2 error, 3 unknown, 4 nothing to check.
     value: ${{ steps.gate.outputs.exit-code }}
 runs:
   using: composite

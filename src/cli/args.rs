@@ -212,7 +212,7 @@ impl Configuration {
         let folder = std::env::current_dir().map_err(|error| InputError {
             path: ".".to_owned(),
             position: None,
-            message: format!("the working folder can't be read: {error}"),
+            message: format!("the working directory can't be read: {error}"),
         })?;
         let path = config::find(&folder);
         log::debug!(

@@ -10,7 +10,7 @@ pub(super) struct Definition {
 }
 
 /// The topics with the ids that no other page has.
-const GLOSSARIES: [&str; 2] = ["report-ids", "json-ids"];
+const GLOSSARIES: [&str; 3] = ["concepts", "report-ids", "json-ids"];
 
 fn cells(row: &'static str) -> impl Iterator<Item = &'static str> {
     row.trim_matches('|').split(" |").map(str::trim)

@@ -5,7 +5,7 @@ use causet_report::outcome::{Leniency, Report};
 
 /// Usage, configuration or input error.
 pub(super) const USAGE: u8 = 2;
-/// Inconclusive: a limit was hit, or data is missing.
+/// The verdict is unknown: a limit was reached, or data is missing.
 pub(super) const INCONCLUSIVE: u8 = 3;
 pub(super) const BUG: u8 = 70;
 pub(super) const INTERRUPTED: u8 = 130;
@@ -26,7 +26,7 @@ Exit codes:
   0    no violation, and no finding at or above --fail-on
   1    a violation, or a finding at or above --fail-on
   2    usage, configuration or input error
-  3    inconclusive: a limit was hit, or data is missing
+  3    unknown: a limit was reached, or data is missing
   4    nothing to check
   70   a bug in causet
   130  interrupted";

@@ -34,6 +34,7 @@ pub(super) mod registries;
 mod rows;
 #[cfg(any(feature = "collect", feature = "mcp"))]
 mod serving;
+mod short_help;
 mod shortcut;
 mod tips;
 mod topics;

@@ -6,6 +6,7 @@ use super::notes::{note, note_formatted, printed, privacy, redacted};
 use super::progress::Display;
 use super::{browser, exit, paths};
 use causet_checkers::no_such;
+use causet_pipeline::quoted;
 use causet_pipeline::{Done, OutputFile, OutputKind, Progress, places_read};
 use causet_render::{self as report, Look, Renderer, Syntax};
 use causet_report::outcome::{Answer, InputError, MatchingTrace, RemarkKind, Report, Unknown};
@@ -146,6 +147,20 @@ fn check_fit(command: &str, report: &str) -> Result<(), String> {
     }
 }
 
+/// The error for an unknown report. If it is the name of a file, the extension tells which report was meant.
+fn no_such_report(id: &str) -> String {
+    let meant = id.rsplit_once('.').map(|(_, extension)| match extension {
+        "md" => "markdown",
+        "xml" => "junit",
+        "txt" => "text",
+        other => other,
+    });
+    match meant.filter(|meant| report::by_id(meant).is_some()) {
+        Some(meant) => format!("no report `{id}`; to write that file, use --report {meant}={}", quoted(id)),
+        None => no_such("report", id, report::ALL.iter().map(|renderer| renderer.entry.id)),
+    }
+}
+
 /// The first file that gets an `html` report.
 fn page_file<'a>(reports: &'a [(&Renderer, Option<PathBuf>)]) -> Option<&'a PathBuf> {
     reports.iter().filter(|(renderer, _)| renderer.entry.id == "html").find_map(|(_, path)| path.as_ref())
@@ -161,8 +176,7 @@ pub(super) struct Destinations {
 impl Destinations {
     pub(super) fn new(command: &str, reporting: &Reporting, global: &Global) -> Result<Self, String> {
         let find = |id: &str| {
-            let known = || report::ALL.iter().map(|renderer| renderer.entry.id);
-            let renderer = report::by_id(id).ok_or_else(|| no_such("report", id, known()))?;
+            let renderer = report::by_id(id).ok_or_else(|| no_such_report(id))?;
             check_fit(command, id).map(|()| renderer)
         };
         let mut reports = outputs(&reporting.reports(), ("report", "--report json=FILE"), find)?;

@@ -16,6 +16,7 @@ use std::fmt::Write;
 
 pub(in crate::cli) struct Registry {
     pub id: &'static str,
+    pub summary: &'static str,
     pub pages: fn() -> Vec<Page>,
 }
 
@@ -38,15 +39,44 @@ impl Page {
 }
 
 pub(in crate::cli) const ALL: [Registry; 11] = [
-    Registry { id: "formats", pages: || formats::ALL.iter().map(|format| page(&format.entry, "")).collect() },
-    Registry { id: "models", pages: || causet_checkers::models::all().iter().map(|model| model_page(model)).collect() },
-    Registry { id: "properties", pages: || properties().map(|entry| page(&entry, "")).collect() },
-    Registry { id: "systems", pages: || algorithms::ALL.iter().map(|system| system_page(system.about())).collect() },
-    Registry { id: "mutants", pages: || mutants().map(|(system, mutant)| mutant_page(system, mutant)).collect() },
-    Registry { id: "faults", pages: || faults::known().map(fault_page).collect() },
-    Registry { id: "detectors", pages: || detect::ALL.iter().map(detector_page).collect() },
+    Registry {
+        id: "formats",
+        summary: "file formats of traces and histories",
+        pages: || formats::ALL.iter().map(|format| page(&format.entry, "")).collect(),
+    },
+    Registry {
+        id: "models",
+        summary: "data types that a history can be checked against",
+        pages: || causet_checkers::models::all().iter().map(|model| model_page(model)).collect(),
+    },
+    Registry {
+        id: "properties",
+        summary: "consistency and isolation levels",
+        pages: || properties().map(|entry| page(&entry, "")).collect(),
+    },
+    Registry {
+        id: "systems",
+        summary: "the built-in algorithms",
+        pages: || algorithms::ALL.iter().map(|system| system_page(system.about())).collect(),
+    },
+    Registry {
+        id: "mutants",
+        summary: "their seeded bugs",
+        pages: || mutants().map(|(system, mutant)| mutant_page(system, mutant)).collect(),
+    },
+    Registry {
+        id: "faults",
+        summary: "what the simulator can inject",
+        pages: || faults::known().map(fault_page).collect(),
+    },
+    Registry {
+        id: "detectors",
+        summary: "problem patterns that `analyze` finds in traces",
+        pages: || detect::ALL.iter().map(detector_page).collect(),
+    },
     Registry {
         id: "rankers",
+        summary: "the evidence for root causes",
         pages: || {
             root_cause::RANKERS
                 .iter()
@@ -61,9 +91,21 @@ pub(in crate::cli) const ALL: [Registry; 11] = [
                 .collect()
         },
     },
-    Registry { id: "rule-sets", pages: || extract::RULE_SETS.iter().map(|set| page(&set.entry, "")).collect() },
-    Registry { id: "reports", pages: || report::ALL.iter().map(|renderer| page(&renderer.entry, "")).collect() },
-    Registry { id: "topics", pages: || topics::ALL.iter().map(topic_page).collect() },
+    Registry {
+        id: "rule-sets",
+        summary: "rules that turn spans into operations",
+        pages: || extract::RULE_SETS.iter().map(|set| page(&set.entry, "")).collect(),
+    },
+    Registry {
+        id: "reports",
+        summary: "formats of --report",
+        pages: || report::ALL.iter().map(|renderer| page(&renderer.entry, "")).collect(),
+    },
+    Registry {
+        id: "topics",
+        summary: "pages of the manual that `explain` prints",
+        pages: || topics::ALL.iter().map(topic_page).collect(),
+    },
 ];
 
 /// Descriptions of the rules that results and findings refer to.
@@ -148,7 +190,7 @@ fn system_page(about: &SystemInfo) -> Page {
     let everywhere = &(causet_systems::node::PANIC, "no step of a node panics");
     list("Invariants", about.invariants.iter().chain([everywhere]).map(invariant).collect());
     let mutant = |mutant: &&Mutant| format!("- `{}`: {}\n", mutant.id, mutant.summary);
-    list("Known bugs (`--mutant ID`)", about.mutants.iter().map(mutant).collect());
+    list("Seeded bugs (`--mutant ID`)", about.mutants.iter().map(mutant).collect());
     page(&about.entry, &text)
 }
 

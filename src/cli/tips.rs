@@ -4,7 +4,7 @@
 //! They come from the definitions and the help texts. Other examples are shown only if there is no tip at all.
 
 use super::commands::Cli;
-use super::help::HEAD;
+use super::help::{MAIN_EXAMPLES, MORE_EXAMPLES, own_examples};
 use causet_formats::{self as formats, Format};
 use causet_pipeline::{TraceOrder, has_comparison, quoted};
 use clap::builder::StyledStr;
@@ -29,6 +29,9 @@ const SYNONYMS: [(&str, &[&str]); 7] = [
     ("listen", &["port", "host", "address", "bind"]),
 ];
 
+/// What people type instead of `--open`.
+const WAYS_TO_SHOW: [&str; 7] = ["visualize", "visualise", "viz", "plot", "draw", "open", "render"];
+
 /// An example with one of these has a name, a time or a format that the user's traces lack.
 const MADE_UP: [&str; 8] = [
     "causet order",
@@ -46,7 +49,14 @@ pub(super) fn with_tips(mut error: Error, words: &[OsString]) -> Error {
     let command = Cli::command();
     let verb = words.iter().skip(1).find_map(|word| command.find_subcommand(word));
     let unknown = error.get(ContextKind::InvalidSubcommand).filter(|_| verb.is_none());
-    if let Some(tip) = unknown.and_then(|typed| for_input(&typed.to_string())) {
+    let exact = match (unknown, verb) {
+        (Some(typed), _) => for_unknown_word(&typed.to_string(), words),
+        (None, Some(verb)) if verb.get_name() == "convert" && error.kind() == ErrorKind::MissingRequiredArgument => {
+            for_conversion(words)
+        }
+        _ => None,
+    };
+    if let Some(tip) = exact {
         error.remove(ContextKind::SuggestedSubcommand);
         error.insert(ContextKind::Suggested, ContextValue::StyledStrs(vec![tip.into()]));
         return error;
@@ -62,7 +72,7 @@ pub(super) fn with_tips(mut error: Error, words: &[OsString]) -> Error {
         let typed = words.iter().skip(1).filter_map(|word| word.to_str());
         let mut before_options = typed.take_while(|word| !word.starts_with('-'));
         let input = before_options.find(|word| command.find_subcommand(word).is_none() && Path::new(word).exists());
-        let check = input.filter(|input| verb.is_none() && is_history(input)).and_then(for_input);
+        let check = input.filter(|input| verb.is_none() && is_history(input)).and_then(|input| for_input(input, ""));
         let examples = tips.into_iter().map(|tip| with_input(tip, input));
         let tips = check.into_iter().chain(examples).map(StyledStr::from).collect();
         error.insert(ContextKind::Suggested, ContextValue::StyledStrs(tips));
@@ -70,11 +80,38 @@ pub(super) fn with_tips(mut error: Error, words: &[OsString]) -> Error {
     error
 }
 
-/// The command for a file or directory that was typed without a subcommand, if its format is recognized.
-fn for_input(typed: &str) -> Option<String> {
+/// The command for `causet FILE` and for `causet visualize FILE`.
+fn for_unknown_word(typed: &str, words: &[OsString]) -> Option<String> {
+    if WAYS_TO_SHOW.contains(&typed) {
+        return for_input(words.last()?.to_str()?, " --open");
+    }
+    for_input(typed, "")
+}
+
+/// The command for `causet convert INPUT OUTPUT`.
+fn for_conversion(words: &[OsString]) -> Option<String> {
+    let [_, _, input, output] = words else { return None };
+    let (input, output) = (input.to_str()?, output.to_str()?);
+    // An existing file may have been meant as a second input, which the tip would overwrite.
+    if Path::new(output).exists() || input.starts_with('-') || output.starts_with('-') {
+        return None;
+    }
+
+    let extension = output.trim_end_matches(".gz").trim_end_matches(".zst").rsplit('.').next()?;
+    let format = match (extension, is_history(input)) {
+        (_, true) => "jsonl",
+        ("parquet" | "dot", false) => extension,
+        ("binpb" | "pb", false) => "otlp-proto",
+        (_, false) => "otlp-json",
+    };
+    Some(format!("causet convert {} --to {format}={}  # see `causet list formats`", quoted(input), quoted(output)))
+}
+
+/// The command that reads a file or directory, if its format is recognized.
+fn for_input(typed: &str, options: &str) -> Option<String> {
     let format = format_of(Path::new(typed))?;
     let (verb, content) = if format.has_traces() { ("analyze", "traces") } else { ("check", "a history") };
-    Some(format!("causet {verb} {}  # it contains {content} ({})", quoted(typed), format.entry.id))
+    Some(format!("causet {verb} {}{options}  # it contains {content} ({})", quoted(typed), format.entry.id))
 }
 
 /// The format of a file. For a directory, a history takes precedence: a test run keeps its traces next to it.
@@ -132,8 +169,8 @@ fn for_verb(error: &mut Error, command: &Command) -> Vec<String> {
         error.remove(ContextKind::SuggestedSubcommand);
     }
 
-    let of_verbs: Vec<String> = command.get_subcommands().map(after_help).collect();
-    let help = format!("{HEAD}{}", of_verbs.join("\n"));
+    let of_verbs: Vec<String> = command.get_subcommands().map(own_examples).collect();
+    let help = format!("{MAIN_EXAMPLES}\n{MORE_EXAMPLES}\n{}", of_verbs.join("\n"));
     tips.extend(examples(&help).filter(|example| mentions(example, &typed)));
     if tips.is_empty() {
         tips.extend(verbs.iter().filter(|verb| mentions(&verb.about(), &typed)).map(Verb::tip));
@@ -165,7 +202,7 @@ fn for_option(error: &mut Error, command: &Command, verb: &Command, words: &[OsS
         return vec![tip];
     }
 
-    let help = after_help(verb);
+    let help = own_examples(verb);
     let mut tips = elsewhere(command, &typed);
     if tips.is_empty() {
         tips.extend(examples(&help).filter(|example| mentions(example, &typed)));
@@ -260,7 +297,9 @@ fn with_value(option: &Arg, value: &str) -> Option<String> {
 }
 
 fn examples(help: &str) -> impl Iterator<Item = String> {
-    help.lines().filter(|line| line.starts_with("  causet ")).map(|example| example.trim().to_owned())
+    help.lines()
+        .filter(|line| line.starts_with("  causet ") && !line.ends_with('\\'))
+        .map(|example| example.trim().to_owned())
 }
 
 /// The first tips, or else the first examples of a help text.
@@ -277,10 +316,6 @@ fn mentions(text: &str, typed: &str) -> bool {
     let text = text.to_lowercase();
     let mut words = text.split([' ', '-', ',', ':', '(', ')']).filter(|word| !word.is_empty());
     words.any(|word| typed.split('-').any(|own| own == word || own.strip_suffix('s') == Some(word)))
-}
-
-fn after_help(verb: &Command) -> String {
-    verb.get_after_help().map(ToString::to_string).unwrap_or_default()
 }
 
 fn name_in(error: &Error, kind: ContextKind) -> Option<String> {

@@ -225,3 +225,20 @@ impl Display for Ran {
         write!(out, "{}\nexit {}\n{}", self.command, self.code, self.text)
     }
 }
+
+/// All subcommands in alphabetical order, with those below them, such as `baseline write`.
+pub fn subcommands() -> Vec<String> {
+    let manual = run("generate man").exits(0).stdout;
+    let names = manual.lines().filter_map(|line| line.strip_prefix("causet\\-")?.strip_suffix("(1)"));
+
+    let mut all = Vec::new();
+    for name in names.filter(|name| *name != "help") {
+        all.push(name.to_owned());
+        let help = run(&[name, "--help"]).exits(0).stdout;
+        let list = help.lines().skip_while(|line| *line != "Commands:").skip(1).take_while(|line| !line.is_empty());
+        let inner = list.filter_map(|line| line.strip_prefix("  ")?.split(' ').next());
+        all.extend(inner.filter(|inner| !["", "help"].contains(inner)).map(|inner| format!("{name} {inner}")));
+    }
+    all.sort();
+    all
+}

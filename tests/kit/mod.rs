@@ -13,6 +13,7 @@ pub mod by_test;
 pub mod cases;
 pub mod environment;
 pub mod logs;
+pub mod pages;
 pub mod public_data;
 pub mod races;
 pub mod released;
@@ -31,7 +32,7 @@ mod sketch;
 
 pub use desk::Desk;
 pub use files::{decoded, decoded_spans, encoded, files_below, files_of_type, listing};
-pub use launch::{Launch, Ran, Words, binary, causet, isolated, report, run, run_in, shell};
+pub use launch::{Launch, Ran, Words, binary, causet, isolated, report, run, run_in, shell, subcommands};
 pub use otlp::{attribute, attributes, export, otlp_line, span_of};
 pub use random::{Draws, Random};
 pub use sketch::{CLIENT, CONSUMER, MS, SERVER, Sketch};

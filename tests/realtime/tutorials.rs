@@ -1,14 +1,13 @@
-//! Follows the tutorials in `docs/tutorials/` as a reader would, in an empty folder.
+//! Follows the tutorials of the guide as a reader would, each in an empty directory.
 //!
 //! | in a page | what happens |
 //! |---|---|
 //! | `<!-- file PATH -->` | the file is saved under its own name; `tests/main/project/docs.rs` keeps the page's copy current |
 //! | a `diff` block | its `-` lines in that file, or else in the script that a command has copied, become its `+` lines |
-//! | a `console` block | each `$` line runs in a shell, and must have the exit code (`? N`, else 0) and the output below it |
+//! | a `console` block | each `$` line runs in a shell, and must have the output below it; see `tests/kit/pages.rs` |
 //! | a `text` block | nothing: it is a sample of output that differs in each run |
-//!
-//! In expected output, `…` matches any part of a line, and any number of lines if it is a line by itself.
 
+use crate::kit::pages::{Output, ShownCommand, sections};
 use crate::kit::{Desk, shell, skip_without};
 use crate::probe::servers::Postgres;
 use std::fs;
@@ -16,22 +15,15 @@ use std::io::Write;
 use std::path::PathBuf;
 use std::process::Command;
 
-/// A command of a page, with the result that the page shows.
-struct ShownCommand {
-    line: String,
-    code: i32,
-    output: Vec<String>,
-}
-
 enum Step {
     Save(PathBuf),
     Edit { old: String, new: String },
     Run(ShownCommand),
 }
 
-fn steps(page: &str) -> Vec<Step> {
+fn steps(tutorial: &[&str]) -> Vec<Step> {
     let mut steps = Vec::new();
-    let mut lines = page.lines();
+    let mut lines = tutorial.iter().copied();
     while let Some(line) = lines.next() {
         if let Some(path) = line.strip_prefix("<!-- file ").and_then(|rest| rest.strip_suffix(" -->")) {
             assert!(lines.any(|line| line.starts_with("<!-- /file ")), "{line} has no end");
@@ -41,9 +33,7 @@ fn steps(page: &str) -> Vec<Step> {
             let marked =
                 |sign| block.iter().filter_map(|line| Some(format!("{}\n", line.strip_prefix(sign)?))).collect();
             match language {
-                "console" => {
-                    steps.extend(block.chunk_by(|_, next| !next.starts_with("$ ")).map(command).map(Step::Run));
-                }
+                "console" => steps.extend(ShownCommand::all_in(&block).into_iter().map(Step::Run)),
                 "diff" => steps.push(Step::Edit { old: marked('-'), new: marked('+') }),
                 "text" => {}
                 _ => panic!("no test would run a block of `{language}`"),
@@ -51,47 +41,6 @@ fn steps(page: &str) -> Vec<Step> {
         }
     }
     steps
-}
-
-fn command(lines: &[&str]) -> ShownCommand {
-    let code = lines.get(1).and_then(|line| line.strip_prefix("? ")).map(|code| code.parse().unwrap());
-    ShownCommand {
-        line: lines[0].strip_prefix("$ ").expect("a console block begins with a command").to_owned(),
-        code: code.unwrap_or(0),
-        output: lines[1 + usize::from(code.is_some())..].iter().map(|line| (*line).to_owned()).collect(),
-    }
-}
-
-fn line_matches(pattern: &str, line: &str) -> bool {
-    let Some((start, pattern)) = pattern.split_once('…') else { return pattern == line };
-    let Some(rest) = line.strip_prefix(start) else { return false };
-    (0..=rest.len()).filter_map(|skipped| rest.get(skipped..)).any(|rest| line_matches(pattern, rest))
-}
-
-fn lines_match(patterns: &[String], lines: &[&str]) -> bool {
-    match patterns.split_first() {
-        None => lines.is_empty(),
-        Some((first, rest)) if first == "…" => (0..=lines.len()).any(|skipped| lines_match(rest, &lines[skipped..])),
-        Some((first, rest)) => {
-            lines.first().is_some_and(|line| line_matches(first, line)) && lines_match(rest, &lines[1..])
-        }
-    }
-}
-
-impl ShownCommand {
-    fn shows(&self, output: &str) -> bool {
-        lines_match(&self.output, &output.trim_end().lines().collect::<Vec<_>>())
-    }
-
-    fn assert_result(&self, (code, output): &(Option<i32>, String)) {
-        let expected = self.output.join("\n");
-        assert!(
-            *code == Some(self.code) && self.shows(output),
-            "$ {}\nexpected exit code {} and:\n{expected}\n\ngot {code:?} and:\n{output}",
-            self.line,
-            self.code
-        );
-    }
 }
 
 /// The reader's folder.
@@ -118,17 +67,15 @@ impl Folder {
     }
 }
 
-fn run(shell: &mut Command) -> (Option<i32>, String) {
-    let output = shell.output().unwrap();
-    (output.status.code(), String::from_utf8_lossy(&output.stdout).into_owned())
-}
-
 /// Takes the steps of a tutorial, and leaves each command to `execute`.
-fn follow(name: &str, mut execute: impl FnMut(&Folder, &ShownCommand)) {
-    let folder = Folder(Desk::vacant(name));
+fn follow(chapter: &str, title: &str, mut execute: impl FnMut(&Folder, &ShownCommand)) {
+    let folder = Folder(Desk::vacant(chapter));
     fs::create_dir(&folder.0).unwrap();
-    let steps = steps(&fs::read_to_string(format!("docs/tutorials/{name}.md")).unwrap());
-    assert!(steps.iter().any(|step| matches!(step, Step::Run(_))), "{name} has no commands");
+    let page = fs::read_to_string(format!("docs/guide/{chapter}.md")).unwrap();
+    let tutorial = sections(&page).into_iter().find(|section| section.heading == format!("Tutorial: {title}"));
+    let steps = steps(&tutorial.unwrap_or_else(|| panic!("{chapter} has no tutorial `{title}`")).lines);
+    assert!(steps.iter().any(|step| matches!(step, Step::Run(_))), "`{title}` has no commands");
+
     let mut saved = None;
     for step in steps {
         match step {
@@ -146,6 +93,35 @@ fn follow(name: &str, mut execute: impl FnMut(&Folder, &ShownCommand)) {
     }
 }
 
+fn as_written(folder: &Folder, command: &ShownCommand) {
+    command.assert_result(&Output::of(&mut folder.shell(&command.line)));
+}
+
+#[test]
+fn from_a_log_to_its_mapping() {
+    follow("own-format", "map a log", as_written);
+}
+
+#[test]
+fn from_traces_to_an_incident() {
+    follow("slow-requests", "explain an incident", as_written);
+}
+
+#[test]
+#[ignore = "slow"]
+fn from_live_traffic_to_an_incident_and_its_end() {
+    skip_without!(&["python3"]);
+
+    // The default port may belong to another collector.
+    let address = std::net::TcpListener::bind("127.0.0.1:0").unwrap().local_addr().unwrap();
+    let collect = format!("causet collect --listen grpc=127.0.0.1:0 --listen http={address} --listen page=127.0.0.1:0");
+    follow("running-system", "watch an incident", |folder, command| {
+        let mut shell = folder.shell(&command.line.replace("causet collect", &collect));
+        shell.env("OTEL_EXPORTER_OTLP_ENDPOINT", format!("http://{address}")).env("no_proxy", "127.0.0.1");
+        command.assert_result(&Output::of(&mut shell));
+    });
+}
+
 #[test]
 #[ignore = "slow"]
 fn from_an_app_to_a_cause_and_a_gate() {
@@ -154,13 +130,13 @@ fn from_an_app_to_a_cause_and_a_gate() {
         let _ = writeln!(std::io::stderr(), "skipped a tutorial that installs packages: CAUSET_PYPI=1 runs it");
         return;
     }
-    follow("traces", |folder, command| {
+    follow("ci", "gate your tests", |folder, command| {
         let mut shell = folder.shell(&command.line);
         // A new release of the SDK must not fail the gate.
         shell.env("PIP_CONSTRAINT", std::path::absolute("tests/clients/requirements.txt").unwrap());
         // `gate --run` switches it on. No other command may send spans to the default port.
         shell.env("OTEL_SDK_DISABLED", "true");
-        command.assert_result(&run(&mut shell));
+        command.assert_result(&Output::of(&mut shell));
     });
 }
 
@@ -168,14 +144,14 @@ fn from_an_app_to_a_cause_and_a_gate() {
 #[ignore = "slow"]
 fn from_a_raft_to_its_bug_and_a_regression_test() {
     skip_without!(&["python3"]);
-    follow("raft", |folder, command| command.assert_result(&run(&mut folder.shell(&command.line))));
+    follow("raft", "find and fix a bug", as_written);
 }
 
 #[test]
 #[ignore = "slow"]
 fn from_a_raft_to_the_bug_of_figure_8() {
     skip_without!(&["python3"]);
-    follow("figure-8", |folder, command| command.assert_result(&run(&mut folder.shell(&command.line))));
+    follow("raft", "find a rare bug", as_written);
 }
 
 #[test]
@@ -185,9 +161,9 @@ fn from_an_app_to_a_race_and_its_fix() {
         return crate::public_data::skipped("a tutorial that installs packages: CAUSET_PYPI=1 runs it");
     }
     let Some(postgres) = Postgres::start() else { return };
-    follow("races", |folder, command| {
+    follow("races", "find a race condition in traces", |folder, command| {
         let line = command.line.replace("postgres://app@localhost/test", &format!("'{}'", postgres.url()));
-        command.assert_result(&run(&mut folder.shell(&line)));
+        command.assert_result(&Output::of(&mut folder.shell(&line)));
     });
 }
 
@@ -199,7 +175,7 @@ fn from_a_serial_test_to_a_race_and_its_harm() {
         return crate::public_data::skipped("a tutorial that installs packages: CAUSET_PYPI=1 runs it");
     }
     if crate::probe::servers::program("postgres", "initdb").is_some() {
-        follow("provoke", |folder, command| command.assert_result(&run(&mut folder.shell(&command.line))));
+        follow("races", "provoke a race condition", as_written);
     }
 }
 
@@ -209,18 +185,18 @@ fn from_a_test_of_a_store_to_a_counterexample() {
         return crate::public_data::skipped("a tutorial that installs packages: CAUSET_PYPI=1 runs it");
     }
     skip_without!(&["python3"]);
-    follow("store", |folder, command| command.assert_result(&run(&mut folder.shell(&command.line))));
+    follow("histories", "test a store", as_written);
 }
 
 #[test]
 fn from_the_spans_of_a_versioned_store_to_a_lost_update() {
-    follow("spans", |folder, command| command.assert_result(&run(&mut folder.shell(&command.line))));
+    follow("own-format", "check a store from its spans", as_written);
 }
 
 #[test]
 fn from_history_files_to_a_gate_and_a_baseline() {
     skip_without!(&["python3"]);
-    follow("histories-ci", |folder, command| command.assert_result(&run(&mut folder.shell(&command.line))));
+    follow("ci", "gate a history", as_written);
 }
 
 #[test]
@@ -228,16 +204,16 @@ fn from_history_files_to_a_gate_and_a_baseline() {
 fn from_a_database_to_its_isolation_level() {
     const URL: &str = "postgres://app@localhost/test";
     let Some(postgres) = Postgres::start() else { return };
-    follow("database", |folder, command| {
+    follow("clusters", "probe a database", |folder, command| {
         assert!(command.line.contains(URL), "{} would not reach the test's server", command.line);
         let mut shell = folder.shell(&command.line.replace(URL, &postgres.url()));
         // A slow machine may miss an anomaly, or cover too little for a verdict. A violation is never tried again.
-        let needs_another_run = |(code, output): &(Option<i32>, String)| match code {
-            Some(0) => !command.shows(output),
-            code => *code == Some(3),
+        let needs_another_run = |output: &Output| match output.code {
+            Some(0) => !command.shows(&output.text),
+            code => code == Some(3),
         };
-        let result = (0..9).map(|_| run(&mut shell)).find(|result| !needs_another_run(result));
-        command.assert_result(&result.unwrap_or_else(|| run(&mut shell)));
+        let result = (0..9).map(|_| Output::of(&mut shell)).find(|result| !needs_another_run(result));
+        command.assert_result(&result.unwrap_or_else(|| Output::of(&mut shell)));
     });
 }
 
@@ -245,7 +221,7 @@ fn from_a_database_to_its_isolation_level() {
 #[ignore = "slow"]
 fn from_a_cluster_file_to_a_stale_read() {
     if crate::probe::servers::program("etcd", "etcd").is_some() {
-        follow("cluster", |folder, command| command.assert_result(&run(&mut folder.shell(&command.line))));
+        follow("clusters", "partition an etcd cluster", as_written);
     }
 }
 
@@ -253,7 +229,7 @@ fn from_a_cluster_file_to_a_stale_read() {
 #[ignore = "slow"]
 fn from_servers_to_their_fault_and_a_gate() {
     if !crate::lacks(&["redis-cli"]) {
-        follow("servers", |folder, command| command.assert_result(&run(&mut folder.shell(&command.line))));
+        follow("running-system", "find a faulty server", as_written);
     }
 }
 
@@ -268,33 +244,43 @@ fn from_a_failover_to_its_lost_writes() {
     // The default port may belong to another collector.
     let address = std::net::TcpListener::bind("127.0.0.1:0").unwrap().local_addr().unwrap();
     let collect = format!("causet collect --listen grpc={address} --listen http=127.0.0.1:0 --listen page=127.0.0.1:0");
-    follow("live", |folder, command| {
+    follow("running-system", "a failover drill for Redis", |folder, command| {
         // If a step fails, the servers still end.
         let line = command.line.replace("causet collect", &collect).replace("redis-server", "timeout 400 redis-server");
         let mut shell = folder.shell(&line);
         shell.env("OTEL_EXPORTER_OTLP_ENDPOINT", format!("http://{address}")).env("no_proxy", "127.0.0.1");
-        command.assert_result(&run(&mut shell));
+        command.assert_result(&Output::of(&mut shell));
     });
 }
 
 #[test]
-fn each_tutorial_has_a_test_and_is_short() {
+fn each_tutorial_has_a_test() {
     let source = fs::read_to_string(file!()).unwrap();
-    for path in fs::read_dir("docs/tutorials").unwrap().map(|entry| entry.unwrap().path()) {
-        let call = format!("follow(\"{}\"", path.file_stem().unwrap().display());
-        assert!(source.contains(&call), "no test follows {}", path.display());
-        assert!(fs::read_to_string(&path).unwrap().lines().count() <= 120, "{} is long", path.display());
+    for path in fs::read_dir("docs/guide").unwrap().map(|entry| entry.unwrap().path()) {
+        let page = fs::read_to_string(&path).unwrap();
+        for tutorial in sections(&page).iter().filter(|section| section.is_tutorial()) {
+            let title = tutorial.heading.trim_start_matches("Tutorial: ");
+            let call = format!("follow(\"{}\", \"{title}\"", path.file_stem().unwrap().display());
+            assert!(source.contains(&call), "no test follows `{title}` in {}", path.display());
+        }
     }
 }
 
 #[test]
 fn output_may_differ_only_where_the_page_omits_it() {
-    let shown = command(&["$ causet", "? 1", "a … c", "…", "✓ d"]);
-    assert_eq!(shown.code, 1);
+    let [shown] = &ShownCommand::all_in(&["$ causet", "a … c", "…", "✓ d"])[..] else { panic!("one command") };
     for output in ["a b c\n✓ d\n", "a ✗ c c\nx\ny\n✓ d\n\n"] {
         assert!(shown.shows(output), "{output}");
     }
     for output in ["", "a b c\n", "x\na b c\n✓ d\n", "a b cc\n✓ d\n", "a b\nb c\n✓ d\n", "a b c\n✓ d\ne\n"] {
         assert!(!shown.shows(output), "{output}");
     }
+}
+
+#[test]
+fn the_last_verdict_that_a_page_shows_is_the_exit_code() {
+    let block =
+        ["$ a", "text", "$ b", "✓ holds", "✗ violated", "    ✓ part", "$ c", "✗ violated", "? unknown: 1 check"];
+    let codes = Vec::from_iter(ShownCommand::all_in(&block).iter().map(ShownCommand::code));
+    assert_eq!(codes, [0, 1, 3]);
 }

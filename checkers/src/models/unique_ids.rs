@@ -68,6 +68,11 @@ impl Model for UniqueIds {
         op.is_none()
     }
 
+    fn obstacles(&self, given: &Vec<Value>, op: &Option<Value>) -> Vec<(Value, String)> {
+        let repeated = op.iter().filter(|id| given.binary_search(id).is_ok());
+        repeated.map(|id| (id.clone(), "had already been given out".to_owned())).collect()
+    }
+
     fn describe(&self, given: &Vec<Value>) -> String {
         format!("{} ids given out", given.len())
     }

@@ -4,7 +4,14 @@ use super::{Decide, PropertyEntry, TimeUse};
 use std::sync::LazyLock;
 
 /// Other names of levels that have a method here.
-const SYNONYMS: [(&str, &str); 16] = [
+const SYNONYMS: [(&str, &str); 23] = [
+    ("linearizability", "linearizable"),
+    ("sequential-consistency", "sequential"),
+    ("causal-consistency", "causal"),
+    ("eventual-consistency", "eventual"),
+    ("durability", "durable"),
+    ("serializability", "serializable"),
+    ("strict-serializability", "strict-serializable"),
     ("strong-serializable", "strict-serializable"),
     ("PL-SS", "strict-serializable"),
     ("session-serializable", "strong-session-serializable"),

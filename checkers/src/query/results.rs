@@ -267,7 +267,7 @@ impl<'a> Inquiry<'a> {
         let advice = if may_explain { outcome_advice(all.map(|(_, op)| &op.output)) } else { None };
         let text = format!(
             "the model {model} does not check the results of `{name}`. {}; if they do not matter, set {UNCHECKED}",
-            advice.unwrap_or_else(|| "A model of your own can".to_owned())
+            advice.unwrap_or_else(|| "A custom model can".to_owned())
         );
         let question = Question::new(self.history, error.map_or(first, |(index, _)| index), &text);
         self.found.unread.push(Unread { question, may_explain, may_hide: true });
@@ -372,7 +372,7 @@ impl<'a> Inquiry<'a> {
             ["put", "put-if-absent", "setnx", "load-or-store"].into_iter().flat_map(|name| self.returned(name));
         if let Some((example, _)) = stores.find(|(_, op)| is_ambiguous(&op.input)) {
             let text = "the model map can't tell this value from a result with a flag, from `[old, new]` or from an \
-                        acknowledgment; record the values in another form, or write a model of your own (docs/reference/custom-models.md)";
+                        acknowledgment; record the values in another form, or write a custom model (docs/reference/custom-models.md)";
             let question = Question::new(self.history, example, text);
             self.found.unread.push(Unread { question, may_explain: true, may_hide: true });
         }

@@ -16,7 +16,9 @@ pub const SCHEMA_VERSION: &str = "1";
 #[derive(Serialize, JsonSchema)]
 #[schemars(title = "Causet report")]
 struct Document {
+    /// The version of this document's format.
     schema_version: &'static str,
+    /// The name and version of the program that wrote it.
     tool: Tool,
     /// The verdict of the run; null if nothing was judged, such as traces without `--fail-on`.
     verdict: Option<Answer>,

@@ -203,7 +203,7 @@ impl Anomaly {
                 .filter(is_due)
                 .find(|write| probe.is_valid(&Change { unanswered: Some(*write), ..alone.clone() })),
         };
-        self.keep_to_example(probe, cut);
+        self.keep_to_example(probe, writers, cut);
         let skipped = writers.skipped(wrong);
         let named = skipped.iter().find(|write| self.others.contains(write));
         self.missed = self.missed.or(named.or(skipped.first()).copied());
@@ -226,10 +226,13 @@ impl Anomaly {
     }
 
     /// A result that is out of date has missed all writes since. Takes one that the counterexample has.
-    fn keep_to_example(&mut self, probe: &Probe<'_>, cut: i64) {
+    fn keep_to_example(&mut self, probe: &Probe<'_>, writers: &Writers<'_>, cut: i64) {
         let Some(first) = self.obstacle.filter(|obstacle| !self.others.contains(obstacle)) else { return };
+        // A write whose value the result has is not one that it missed.
+        let seen: BTreeSet<OperationId> = writers.shown_by(self.wrong).map(|written| written.operation).collect();
         let is_in_the_way = |other: &&OperationId| {
-            probe.has_returned_before(**other, self.wrong) && probe.operation(**other).ret >= probe.operation(first).ret
+            let is_later = probe.operation(**other).ret >= probe.operation(first).ret;
+            is_later && probe.has_returned_before(**other, self.wrong) && !seen.contains(other)
         };
         let named = self.others.iter().filter(is_in_the_way).min_by_key(|other| probe.operation(**other).ret);
         if let Some(&obstacle) = named.filter(|_| self.missed.is_none_or(|missed| !self.others.contains(&missed))) {

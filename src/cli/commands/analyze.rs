@@ -8,15 +8,13 @@ use causet_pipeline::{self as pipeline, AnalyzeOptions, Context, Moment};
 use causet_report::outcome::{Report, Severity};
 
 #[derive(Clone, Debug, clap::Args)]
-#[command(after_help = "Examples:
-  causet analyze traces.jsonl.zst
+#[command(before_help = "Examples:
+  causet analyze traces.jsonl
   causet analyze jaeger+http://localhost:16686 --since -1h
-  cat traces.jsonl | causet analyze -
   causet analyze traces.jsonl --trace-id 5b8efff798038103d269b633813fc60c
   causet analyze traces.jsonl --where '>400ms'
   causet analyze traces.jsonl --reference normal.jsonl
   causet analyze traces.jsonl --service checkout --since -1h
-  causet analyze traces.jsonl --reference-window 2026-01-31T11:00:00Z..2026-01-31T12:00:00Z
   causet analyze traces/ --report json=report.json --fail-on high")]
 #[command(mut_arg("inputs", args::or_last_run))]
 pub(in crate::cli) struct Arguments {

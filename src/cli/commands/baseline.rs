@@ -19,8 +19,13 @@ use clap::Subcommand;
 #[derive(Clone, Debug, Subcommand)]
 pub(in crate::cli) enum What {
     /// Create causet-baseline.json with all current violations and findings
+    #[command(before_help = "Examples:
+  causet baseline write")]
     Write(Common),
     /// Remove entries that are fixed; with --accept-new, add new violations and findings
+    #[command(before_help = "Examples:
+  causet baseline update
+  causet baseline update --accept-new")]
     Update {
         #[command(flatten)]
         common: Common,
@@ -29,8 +34,13 @@ pub(in crate::cli) enum What {
         accept_new: bool,
     },
     /// Remove entries that are fixed
+    #[command(before_help = "Examples:
+  causet baseline prune")]
     Prune(Common),
     /// Snapshot the calls of each test or handler in causet-structure.txt, or accept their changes
+    #[command(before_help = "Examples:
+  causet gate --run -- pytest; causet baseline structure
+  causet baseline structure --prune")]
     Structure {
         #[command(flatten)]
         common: Common,

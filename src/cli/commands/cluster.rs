@@ -72,7 +72,7 @@ impl Header {
 
 pub(in crate::cli) fn run(args: &Arguments, global: &Global) -> Result<u8, String> {
     let engine = |configuration| {
-        let header = Header::of(configuration).map_err(|error| format!("the working folder: {error}"))?;
+        let header = Header::of(configuration).map_err(|error| format!("the working directory: {error}"))?;
         Ok::<_, String>(EngineProcess::new(args.engine.clone(), header))
     };
     let partitions = args.partitions.map(|number| number as usize);

@@ -10,6 +10,9 @@ use clap::Subcommand;
 #[derive(Clone, Debug, Subcommand)]
 pub(in crate::cli) enum What {
     /// Validate the configuration and print it with all defaults
+    #[command(before_help = "Examples:
+  causet config show
+  causet config show --config ci/causet.toml")]
     Show {
         #[command(flatten)]
         configuration: Configuration,

@@ -16,14 +16,13 @@ use std::io::{self, Write};
 use std::path::PathBuf;
 
 #[derive(Clone, Debug, clap::Args)]
-#[command(after_help = "Examples:
+#[command(before_help = "Examples:
   causet convert traces.jsonl.zst --to parquet=traces.parquet
   causet convert store/ --service checkout --since -1h --to otlp-json=checkout.jsonl
   causet convert jaeger+http://localhost:16686 --since -1h --to parquet=hour.parquet
   causet convert history.edn --to jsonl
   causet convert traces.jsonl --to causal-jsonl=order.jsonl
-  causet convert traces.jsonl --to perfetto=trace.json --to dot=order.dot
-  causet convert a.jsonl b.jsonl --to otlp-proto=both.binpb --to otlp-json=both.jsonl")]
+  causet convert traces.jsonl --to perfetto=trace.json --to dot=order.dot")]
 pub(in crate::cli) struct Arguments {
     #[command(flatten)]
     inputs: args::Inputs,

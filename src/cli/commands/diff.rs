@@ -11,20 +11,20 @@ const INPUTS: &str = "BASE, the traces to compare with, and HEAD, those that may
     --reference-window or --by divides. Each is a file, a directory, an archive, a glob, a backend, or - for standard input";
 
 #[derive(Clone, Debug, clap::Args)]
-#[command(after_help = "Severity of a regression:
-  latency   low from 1.1 times as long, medium from 1.5, high from 3, critical from 10
-  errors    low, medium from 5 % more failed calls, high from 50 %, critical from 90 %
-  calls     high if most or all calls are missing, medium if half of them are; new calls are low
-  handlers  high if one no longer makes a call; medium if a call is new, repeated, moved or no longer parallel
-Only statistically significant changes count. A uniform slowdown makes the timing inconclusive. See `causet explain structure`.
-
-Examples:
+#[command(before_help = "Examples:
   causet diff yesterday.jsonl today.jsonl
   causet diff main.jsonl branch.jsonl --fail-on medium
   causet diff main/ causet-gate/traces --by-test --fail-on medium
   causet diff traces/ --reference-window -2h..-1h --since -10m
-  causet diff traces/ --by service.version --base 1.4.0 --head 1.5.0
-  causet diff before/ after/ --report html=diff.html --report json=diff.json")]
+  causet diff traces/ --by service.version --base 1.4.0 --head 1.5.0")]
+#[command(after_long_help = "Severity of a regression:
+  latency   low from 1.1 times as long, medium from 1.5, high from 3, critical from 10
+  errors    low, medium from 5 % more failed calls, high from 50 %, critical from 90 %
+  calls     high if most or all calls are missing, medium if half of them are; new calls are low
+  handlers  high if a call is gone; medium if one is new, repeated, moved or no longer parallel
+
+Only statistically significant changes count. If everything slows down alike, as on a busy machine,
+the verdict on latency is unknown. See `causet explain structure`.")]
 #[command(mut_arg("inputs", |inputs| inputs.help(INPUTS)))]
 #[command(override_usage = "causet diff [OPTIONS] <BASE> <HEAD>
        causet diff [OPTIONS] <INPUT>... --reference-window <START..END>

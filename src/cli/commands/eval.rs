@@ -21,7 +21,7 @@ use std::path::{Path, PathBuf};
 #[derive(Clone, Debug, clap::Subcommand)]
 pub(in crate::cli) enum What {
     /// Score root cause analysis on recorded incidents
-    #[command(after_help = "Example:\n  causet eval rca incidents/")]
+    #[command(before_help = "Examples:\n  causet eval rca incidents/")]
     Rca {
         /// Directory with cases.json, labels.json and the trace files that they refer to
         #[arg(value_name = "DIR")]
@@ -31,7 +31,7 @@ pub(in crate::cli) enum What {
         misses: bool,
     },
     /// Score the search for the faulty node on simulated clusters
-    #[command(after_help = "Example:\n  causet eval sim raft --seeds 10")]
+    #[command(before_help = "Examples:\n  causet eval sim raft --seeds 10")]
     Sim {
         /// Remove the exact events, so that only ordinary spans and links remain
         #[arg(long)]
@@ -47,7 +47,7 @@ pub(in crate::cli) enum What {
         misses: bool,
     },
     /// Explain the violations of seeded bugs, and compare with the ground truth
-    #[command(after_help = "Example:\n  causet eval why raft --seeds 50")]
+    #[command(before_help = "Examples:\n  causet eval why raft --seeds 50")]
     Why(super::eval_why::Arguments),
 }
 

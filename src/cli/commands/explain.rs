@@ -5,15 +5,21 @@ use crate::cli::definitions::{self, Definition};
 use crate::cli::ids::Ids;
 use crate::cli::output::print;
 use crate::cli::registries::{self, Page};
-use causet_checkers::no_such;
+use causet_checkers::{no_such, properties};
 use causet_render::OWN_RULES;
 use causet_report::outcome::Doubt;
 use clap::CommandFactory;
 
 #[derive(Clone, Debug, clap::Args)]
+#[command(arg_required_else_help = true)]
+#[command(before_help = "Examples:
+  causet explain concepts      # the terms that reports use
+  causet explain stale-read    # an id from a report
+  causet explain kv            # a model, with its operations
+  causet explain causet.toml   # every key of the configuration
+  causet list topics           # the pages that it can print")]
 pub(in crate::cli) struct Arguments {
-    /// An id from a report, or the id of a format, model, property, system, mutant, fault, detector, rule set, report
-    /// or topic; or `gate` or `collect`. Qualify an ambiguous id: systems/kv, zab/no-dedup
+    /// A term, an id from a report, or an id from `causet list`. Qualify an ambiguous id: systems/kv, zab/no-dedup
     #[arg(value_name = "ID", value_parser = Ids::Of(&[]), hide_possible_values = true)]
     id: String,
 }
@@ -33,8 +39,11 @@ pub(in crate::cli) fn run(args: &Arguments) -> Result<u8, String> {
         stand_in if stand_in.starts_with('‹') => "‹1›".to_owned(),
         id => id.replace(' ', "-"),
     });
-    let found: Vec<&(String, Page)> =
-        entries.iter().filter(|(path, page)| page.id == args.id || *path == args.id).collect();
+    let named = |id: &str| Vec::from_iter(entries.iter().filter(|(path, page)| page.id == id || path == id));
+    let mut found = named(&args.id);
+    if let Some(property) = properties::find(&args.id).filter(|_| found.is_empty() && definitions.is_empty()) {
+        found = named(property.id);
+    }
     let Some(((_, page), others)) = found.split_first() else {
         let rows =
             own_rule(&args.id).into_iter().chain(doubt(&args.id)).chain(definitions.iter().map(Definition::text));
@@ -93,7 +102,7 @@ fn invariant(id: &str) -> Option<String> {
 fn unknown(id: &str, entries: &[(String, Page)]) -> String {
     let glossary = definitions::all().into_iter().filter(Definition::is_in_glossary);
     let known: Vec<&str> = entries.iter().map(|(_, page)| page.id).chain(glossary.flat_map(|row| row.ids())).collect();
-    format!("{} (see `causet list --help`)", no_such("entry", id, known.iter().copied()))
+    format!("{} (`causet list` shows what has an entry)", no_such("entry", id, known.iter().copied()))
 }
 
 /// All entries in the order of the registries, each with a path that no other has: `models/kv`, or `raft/no-dedup`.

@@ -7,7 +7,7 @@ use causet_pipeline::{Filter, Inputs, Moment, kept};
 use causet_report::outcome::{Expectation, InputError, Report, Severity};
 
 #[derive(Clone, Debug, clap::Args)]
-#[command(after_help = "Examples:
+#[command(before_help = "Examples:
   causet gate --run -- pytest
   causet init && causet gate
   causet gate --report junit=causet.xml --report sarif=causet.sarif --report html=causet.html

@@ -9,12 +9,20 @@ use clap_complete::Shell;
 #[derive(Clone, Debug, Subcommand)]
 pub(in crate::cli) enum What {
     /// Print the man page
+    #[command(before_help = "Examples:
+  causet generate man > causet.1")]
     Man,
     /// Print completions for a shell
+    #[command(before_help = "Examples:
+  causet generate completions bash > causet.bash")]
     Completions { shell: Shell },
     /// Print the JSON Schema of the JSON report
+    #[command(before_help = "Examples:
+  causet generate schema > report.schema.json")]
     Schema,
     /// Print the JSON Schema of causet.toml, for editors
+    #[command(before_help = "Examples:
+  causet generate config-schema > causet.schema.json")]
     ConfigSchema,
 }
 

@@ -28,7 +28,7 @@ const NO_OPERATIONS: &str = "\
 ";
 
 #[derive(Clone, Debug, clap::Args)]
-#[command(after_help = "Examples:
+#[command(before_help = "Examples:
   causet init && causet gate --run -- pytest
   causet init --traces 'target/traces/*.jsonl' && causet gate
   causet init --histories store/ && causet gate

@@ -8,15 +8,19 @@ use clap::builder::PossibleValuesParser;
 use serde_json::json;
 
 #[derive(Clone, Debug, clap::Args)]
+#[command(before_help = "Examples:
+  causet list
+  causet list models
+  causet list detectors --json")]
 pub(in crate::cli) struct Arguments {
-    /// What to list
+    /// What to list [default: the registries themselves]
     #[arg(value_name = "REGISTRY", value_parser = PossibleValuesParser::new(registries::ALL.map(|registry| registry.id)))]
-    registry: String,
+    registry: Option<String>,
     /// Output format
-    #[arg(long, value_enum, default_value_t = How::Text, value_name = "FORMAT")]
+    #[arg(long, value_enum, default_value_t = How::Text, value_name = "FORMAT", requires = "registry")]
     report: How,
     /// Short for --report json
-    #[arg(long, conflicts_with = "report")]
+    #[arg(long, conflicts_with = "report", requires = "registry")]
     json: bool,
 }
 
@@ -27,8 +31,14 @@ enum How {
 }
 
 pub(in crate::cli) fn run(args: &Arguments) -> Result<u8, String> {
-    let found = registries::ALL.into_iter().find(|registry| registry.id == args.registry);
-    let registry = found.ok_or_else(|| format!("no registry `{}`", args.registry))?;
+    let Some(id) = &args.registry else {
+        let lines =
+            registries::ALL.map(|registry| format!("causet list {:<10}  # {}\n", registry.id, registry.summary));
+        return Ok(print(&lines.concat()));
+    };
+
+    let found = registries::ALL.into_iter().find(|registry| registry.id == id);
+    let registry = found.ok_or_else(|| format!("no registry `{id}`"))?;
     let pages = (registry.pages)();
     let format = if args.json { How::Json } else { args.report };
     Ok(match format {

@@ -60,6 +60,8 @@ pub(super) struct Cli {
 #[derive(Debug, Subcommand)]
 pub(super) enum Command {
     /// Trace a Raft bug from its spans to a failed CI gate, on built-in data
+    #[command(before_help = "Examples:
+  causet demo")]
     Demo,
     /// Find anomalies, root causes and critical paths in traces
     Analyze(analyze::Arguments),
@@ -82,7 +84,7 @@ pub(super) enum Command {
     /// Check operation histories for linearizability, isolation levels and more
     Check(check::Arguments),
     /// Check histories, and explain each violation: its mechanism, server and fault
-    #[command(after_help = "Examples:
+    #[command(before_help = "Examples:
   causet why history.jsonl traces.otlp.jsonl
   causet why store/latest
   causet why history.edn --report json | jq .why")]
@@ -98,6 +100,9 @@ pub(super) enum Command {
     Run(run::Arguments),
     /// Test your nodes with Maelstrom's command line, as in the Gossip Glomers challenges
     #[command(subcommand)]
+    #[command(before_help = "Examples:
+  causet maelstrom test -w echo --bin ./echo --node-count 1 --time-limit 10
+  causet maelstrom serve")]
     Maelstrom(maelstrom::What),
     /// Test the consistency of a running PostgreSQL, MySQL, Redis or etcd
     Probe(probe::Arguments),
@@ -110,6 +115,9 @@ pub(super) enum Command {
     Mutants(mutants::Arguments),
     /// Measure root cause accuracy on labeled incidents
     #[command(subcommand)]
+    #[command(before_help = "Examples:
+  causet eval rca incidents/
+  causet eval sim raft --seeds 10")]
     Eval(eval::What),
     /// Run the checks in causet.toml; the exit code is the verdict (for CI)
     Gate(gate::Arguments),
@@ -117,9 +125,15 @@ pub(super) enum Command {
     Init(init::Arguments),
     /// Show the configuration with all defaults
     #[command(subcommand)]
+    #[command(before_help = "Examples:
+  causet config show")]
     Config(config::What),
     /// Manage the baseline of known violations and findings
     #[command(subcommand)]
+    #[command(before_help = "Examples:
+  causet baseline write      # accept the problems that the gate finds today
+  causet baseline prune      # forget those that are fixed
+  causet baseline structure  # save the queries and calls of each test")]
     Baseline(baseline::What),
     /// Convert traces or a history to another format
     Convert(convert::Arguments),
@@ -129,6 +143,9 @@ pub(super) enum Command {
     Explain(explain::Arguments),
     /// Generate the man page, shell completions and JSON Schemas
     #[command(subcommand)]
+    #[command(before_help = "Examples:
+  causet generate completions bash > causet.bash
+  causet generate config-schema > causet.schema.json")]
     Generate(generate::What),
     /// Drive a cluster, for `python -m causet.spark`
     #[command(hide = true)]

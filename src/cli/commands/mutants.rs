@@ -10,7 +10,7 @@ use causet_systems::algorithms;
 use causet_systems::node::{Mutant, System};
 
 #[derive(Clone, Debug, clap::Args)]
-#[command(after_help = "Examples:
+#[command(before_help = "Examples:
   causet mutants
   causet mutants raft --mutant local-read
   causet mutants raft --seeds 2000 --timeout 10m")]

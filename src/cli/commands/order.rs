@@ -8,8 +8,13 @@ use causet_pipeline::{self as pipeline, OrderQuestion, SpanName};
 #[derive(Clone, Debug, clap::Args)]
 #[command(
     group = clap::ArgGroup::new("question").required(true).args(["from", "concurrent_with"]),
-    override_usage = "causet order [OPTIONS] <INPUT>... --from <SPAN> --to <SPAN>\n       causet order [OPTIONS] <INPUT>... --concurrent-with <SPAN>",
-    after_help = "SPAN is a span id prefix, TRACE:SPAN, or a W3C `traceparent`.
+    override_usage = "causet order [OPTIONS] <INPUT>... --from <SPAN> --to <SPAN>\n       causet order [OPTIONS] <INPUT>... --concurrent-with <SPAN>"
+)]
+#[command(before_help = "Examples:
+  causet order traces.jsonl --from eee19b7ec3c1b174 --to fff19b7ec3c1b174
+  causet order traces.jsonl --from eee1@start --to fff1@end
+  causet order traces/ --concurrent-with eee19b7ec3c1b174")]
+#[command(after_long_help = "SPAN is a span id prefix, TRACE:SPAN, or a W3C `traceparent`.
 SPAN@start, SPAN@end and SPAN@2 (the second event recorded in it) name one event.
 In a log with vector clocks, HOST:2 is the second event of a host.
 
@@ -17,13 +22,7 @@ Two events are related by happens-before, or concurrent. Two spans are:
   before       if the first ends before the second starts (after: the other way round)
   overlapping  if some event of one is before some event of the other, but not all of them
   concurrent   if no event of one is before any event of the other
-  unknown      if a span that is missing in the data could decide it
-
-Examples:
-  causet order traces.jsonl --from eee19b7ec3c1b174 --to fff19b7ec3c1b174
-  causet order traces.jsonl --from eee1@start --to fff1@end
-  causet order traces/ --concurrent-with eee19b7ec3c1b174"
-)]
+  unknown      if a span that is missing in the data could decide it")]
 pub(in crate::cli) struct Arguments {
     #[command(flatten)]
     inputs: args::Inputs,

@@ -14,10 +14,10 @@ use std::io::{self, BufRead};
 use std::path::Path;
 
 #[derive(Clone, Debug, clap::Args)]
-#[command(after_help = "Examples:
-  causet play vote-not-persisted            see what goes wrong if a server forgets its vote
-  causet play vote-not-persisted --correct  the same events, without the bug
-  causet play figure-8.txt --step           a script, one line at a time")]
+#[command(before_help = "Examples:
+  causet play vote-not-persisted            # see what goes wrong if a server forgets its vote
+  causet play vote-not-persisted --correct  # the same events, without the bug
+  causet play figure-8.txt --step           # a script, one line at a time")]
 pub(in crate::cli) struct Arguments {
     /// A seeded bug (see `causet list mutants`), a script, or a run.toml. `causet explain MUTANT` shows an example
     /// script

@@ -7,12 +7,11 @@ use causet_pipeline::Context;
 use causet_report::outcome::Report;
 
 #[derive(Clone, clap::Args)]
-#[command(after_help = "Examples:
+#[command(before_help = "Examples:
   causet probe postgres://app@localhost/test --isolation repeatable-read --property strongest
   causet probe redis://primary --read-from redis://replica --property linearizable
-  causet probe etcd://e1 etcd://e2 etcd://e3 --fault-command ./stop-leader.sh
-
-If a URL has no password, it is taken from the environment variable CAUSET_PASSWORD.")]
+  causet probe etcd://e1 etcd://e2 etcd://e3 --fault-command ./stop-leader.sh")]
+#[command(after_long_help = "If a URL has no password, it is taken from the environment variable CAUSET_PASSWORD.")]
 pub(in crate::cli) struct Arguments {
     /// The servers of one database: postgres://, mysql://, redis:// or etcd://; with TLS: rediss://, etcds:// or
     /// ?sslmode=verify-full. PostgreSQL takes the connection strings and the PG… variables of psql

@@ -10,13 +10,7 @@ use causet_pipeline::{self as pipeline, Filter, QueryOptions, Scale, TraceOrder,
 const LISTED_TRACES: usize = 20;
 
 #[derive(Clone, Debug, clap::Args)]
-#[command(
-    after_help = "In --where, a word or a \"phrase\" searches what reports show, `failed` selects errors, >200ms a duration, and key=value a service,
-operation, kind, status or attribute; * matches any text. A space, and, or, not and parentheses combine them.
-parent(…), ancestor(…), child(…) and descendant(…) ask about the relatives of a span. See `causet explain search`.
-Reports: text, json, ndjson, csv.
-
-Examples:
+#[command(before_help = "Examples:
   causet query traces/ --where failed --traces
   causet query traces.jsonl --by service,operation --sort p99
   causet query traces/ --sort slowest --limit 5
@@ -25,7 +19,14 @@ Examples:
   causet query traces/ --where 'kind=server duration > 500ms' --by http.route
   causet query traces/ --where 'attribute(\"db.system\") and ancestor(\"checkout\")' --by operation
   causet query traces/ --by gen_ai.request.model --sum gen_ai.usage.input_tokens
-  causet query traces/ --since -1h --by k8s.pod.name --report csv=pods.csv"
+  causet query traces/ --since -1h --by k8s.pod.name --report csv=pods.csv")]
+#[command(
+    after_long_help = "In --where, a word or a \"phrase\" searches what reports show, `failed` selects errors, >200ms a
+duration, and key=value a service, operation, kind, status or attribute; * matches any text.
+A space, and, or, not and parentheses combine them. parent(…), ancestor(…), child(…) and
+descendant(…) ask about the relatives of a span. See `causet explain search`.
+
+Reports: text, json, ndjson, csv."
 )]
 pub(in crate::cli) struct Arguments {
     #[command(flatten)]

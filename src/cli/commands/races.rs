@@ -11,13 +11,13 @@ use std::path::PathBuf;
 use std::time::Duration;
 
 #[derive(Clone, Debug, clap::Args)]
-#[command(after_help = "Database spans must include their SQL parameters: see `causet explain recording-races`.
-An observed race condition exits with 1, and a possible one with 3, unless it is in the baseline or suppressed.
-
-Examples:
+#[command(before_help = "Examples:
   causet races traces/
   causet races traces/ --open
   causet races traces/ --predict --schema schema.sql")]
+#[command(after_long_help = "Database spans must include their SQL parameters: see `causet explain recording-races`.
+An observed race condition exits with 1, and a possible one with 3, unless it is in the baseline
+or suppressed.")]
 #[command(mut_arg("inputs", args::or_last_run))]
 pub(in crate::cli) struct Arguments {
     #[command(flatten)]

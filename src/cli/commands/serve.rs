@@ -15,13 +15,12 @@ use std::sync::Arc;
 use std::time::Duration;
 
 #[derive(Clone, Debug, clap::Args)]
-#[command(after_help = "Examples:
+#[command(before_help = "Examples:
   causet serve raft --data data
   causet serve raft --id n2 --cluster n1=127.0.0.1:7001,n2=127.0.0.1:7002,n3=127.0.0.1:7003 \\
       --data data/n2 --listen 127.0.0.1:6380 --otlp http://127.0.0.1:4318
-  redis-cli -p 6380 SET greeting hello
-
-Point any Redis client at any server. Addresses beyond loopback need --secret-file.")]
+  redis-cli -p 6380 SET greeting hello")]
+#[command(after_long_help = "Point any Redis client at any server. Addresses beyond loopback need --secret-file.")]
 pub(in crate::cli) struct Arguments {
     /// The built-in algorithm (see `causet list systems`)
     #[arg(value_name = "SYSTEM", value_parser = Ids::Of(&["systems"]), hide_possible_values = true)]

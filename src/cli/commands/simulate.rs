@@ -22,7 +22,7 @@ use std::time::Duration;
 const SHRINK_TIME: Duration = Duration::from_secs(60);
 
 #[derive(Clone, Debug, clap::Args)]
-#[command(after_help = "Examples:
+#[command(before_help = "Examples:
   causet simulate raft
   causet simulate raft --nodes 5 --faults partition,crash --mutant local-read
   causet simulate raft --seeds 1..1000 --faults all
@@ -106,6 +106,12 @@ pub(in crate::cli) struct Arguments {
 }
 
 fn seeds(text: &str) -> Result<RangeInclusive<u64>, String> {
+    if let Ok(number @ 1..) = text.parse::<u64>() {
+        return Err(format!(
+            "expected A..B; write --seeds 1..{number} for {number} seeds, or --seed {number} for that one"
+        ));
+    }
+
     let wrong = || "expected A..B, such as 1..1000".to_owned();
     let (from, to) = text.split_once("..").ok_or_else(wrong)?;
     let number = |text: &str| text.trim_start_matches('=').parse::<u64>().map_err(|_| wrong());
@@ -260,12 +266,19 @@ pub(super) fn system(id: &str) -> Result<&'static dyn System, String> {
     algorithms::by_id(id).ok_or_else(|| no_such("system", id, known))
 }
 
-/// The error for an unknown system, or a hint if it is a file.
+/// The error for an unknown system, or the command for a program if that is what it names. The nearest id would be bad
+/// advice for `raft.py`: it tests the built-in Raft, and passes.
 pub(super) fn or_program(id: &str, verb: &str, error: String) -> String {
-    match Path::new(id).is_file() {
-        true => format!("{id} is a file; to test a program: causet {verb} --bin {} --workload lin-kv", quoted(id)),
-        false => error,
+    let path = Path::new(id);
+    if !path.is_file() && !id.contains(['.', '/']) {
+        return error;
     }
+
+    let options = match path.extension() {
+        Some(extension) if extension == "py" => format!("--bin python3 --workload lin-kv -- {}", quoted(id)),
+        _ => format!("--bin {} --workload lin-kv", quoted(id)),
+    };
+    format!("{id} is no built-in algorithm; to test your own program: causet {verb} {options}")
 }
 
 /// What is simulated.

@@ -10,14 +10,12 @@ use causet_pipeline::explorer::check_inputs;
 use causet_pipeline::plan::Plan;
 
 #[derive(Clone, Debug, clap::Args)]
-#[command(
-    after_help = "It listens on 127.0.0.1 until Ctrl-C. --max-memory applies to each request. See `causet explain search`.
-
-Examples:
+#[command(before_help = "Examples:
   causet view traces.jsonl --open
   causet view today/ --reference yesterday/
-  causet view store/ --port 8080"
-)]
+  causet view store/ --port 8080")]
+#[command(after_long_help = "It listens on 127.0.0.1 until Ctrl-C. --max-memory applies to each request.
+See `causet explain search`.")]
 #[command(mut_arg("inputs", |inputs| inputs.help(serving::INPUTS)))]
 #[command(mut_arg("inputs", args::or_last_run))]
 pub(in crate::cli) struct Arguments {

@@ -106,3 +106,8 @@ fn spans_of_our_own_servers() {
 fn open_questions() {
     run("check/open-questions");
 }
+
+#[test]
+fn advice_leads_somewhere() {
+    run("check/advice");
+}

@@ -331,7 +331,7 @@ fn hidden_histories() -> Vec<Case> {
             "expected the operations of the call",
         ),
         (
-            "an empty folder beside a good history",
+            "an empty directory beside a good history",
             &["check", "h", "e", "--model", "register"],
             vec![("h/h.jsonl", lines(&[WRITE, RIGHT_READ])), ("e/.x", vec![7])],
             4,

@@ -204,7 +204,7 @@ fn what_the_user_states_wins() {
     let run = write_run(&folder, "set", "", STALE_SET);
     report_of(&run, "check . --property linearizable", 1);
     let report = report_of(&run, "check history.edn", 1);
-    assert!(field(&report, "remarks", "text")[0].contains("name its folder"), "{report:#}");
+    assert!(field(&report, "remarks", "text")[0].contains("name its directory"), "{report:#}");
     report_of(&run, "check history.edn --model set-full", 0);
     for (more, code) in
         [("", 0), ("property = 'linearizable'", 1), ("at-least = 'sequential'", 0), ("at-least = 'regular'", 1)]

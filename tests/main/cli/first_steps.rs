@@ -1,6 +1,6 @@
 //! What a newcomer meets first: the help, the demo, `explain`, the names of flags, and the gate that `init` writes.
 
-use crate::kit::{Desk, Launch, causet, export, run, span_of};
+use crate::kit::{Desk, Launch, causet, export, run, span_of, subcommands};
 use serde_json::{Value, json};
 use std::fs;
 
@@ -14,7 +14,7 @@ fn the_help_has_each_verb_under_one_job() {
     let verbs = manual.lines().filter_map(|line| line.strip_prefix("causet\\-")?.strip_suffix("(1)"));
     let mut verbs: Vec<&str> = verbs.filter(|verb| *verb != "help").collect();
     let help = printed("--help");
-    let jobs = help.split_once("\nGet started:").unwrap().1.split_once("\nOptions:").unwrap().0;
+    let jobs = help.split_once("\nGet started:").unwrap().1.split_once("\nMore examples:").unwrap().0;
     let mut listed: Vec<&str> = jobs.lines().filter_map(|line| line.strip_prefix("  ")?.split(' ').next()).collect();
     verbs.sort_unstable();
     listed.sort_unstable();
@@ -38,18 +38,31 @@ fn the_readme_the_manual_and_the_help_begin_with_the_same_sentence() {
 }
 
 #[test]
-fn the_help_shows_the_uses_of_the_readme_in_order_and_with_their_results() {
-    let help = printed("--help");
-    let uses = help.split("\n\n").find(|paragraph| paragraph.starts_with("Main uses")).unwrap();
-    let lines = Vec::from_iter(uses.lines().skip(1).map(str::trim));
-    let readme = fs::read_to_string("README.md").unwrap();
-    let examples = Vec::from_iter(readme.split("\n$ causet ").skip(1).map(|rest| rest.split_once("\n```").unwrap().0));
-    assert_eq!((lines.len(), examples.len()), (8, 4));
+fn the_help_shows_the_jobs_of_the_readme_in_order() {
+    let subcommand = |command: &str| command.split(' ').next().unwrap().to_owned();
+    let help = printed("-h");
+    let examples = help.split("\n\n").find(|paragraph| paragraph.starts_with("Examples:")).unwrap();
+    let shown = Vec::from_iter(examples.split("\n  causet ").skip(1).map(subcommand));
+    assert_eq!(shown, ["demo", "check", "analyze", "gate", "simulate"]);
 
-    let verbs = ["check ", "analyze ", "gate ", "simulate --bin "];
-    for ((shown, example), verb) in lines.chunks(2).zip(examples).zip(verbs) {
-        assert!(shown[0].starts_with(&format!("causet {verb}")) && example.starts_with(verb), "{shown:?}: {example}");
-        assert!(example.contains(shown[1].trim_end_matches('…')), "the README's `{verb}` lacks: {}", shown[1]);
+    let readme = fs::read_to_string("README.md").unwrap();
+    assert_eq!(Vec::from_iter(readme.split("\n$ causet ").skip(1).map(subcommand)), shown[1..4]);
+}
+
+#[test]
+fn the_short_help_fits_on_a_screen_and_begins_with_examples_that_can_be_pasted() {
+    let help = printed("-h");
+    assert!(help.lines().count() <= 45 && help.contains("\n  gate ") && !help.contains("\n  mutants "), "{help}");
+
+    for name in subcommands() {
+        let help = printed(&format!("{name} -h"));
+        assert!(help.lines().count() <= 40 && help.lines().all(|line| line.chars().count() <= 100), "{help}");
+
+        let examples = help.split("\n\n").nth(1).unwrap().replace("\\\n", "");
+        assert!(examples.starts_with("Examples:\n") && examples.contains(&format!("causet {name}")), "{help}");
+        for line in examples.lines().skip(1) {
+            assert!(line.starts_with("  causet ") || line.starts_with("  redis-cli "), "{name}: {line}");
+        }
     }
 }
 
@@ -60,7 +73,7 @@ fn the_short_help_of_check_fits_on_a_screen_and_the_long_help_has_everything() {
         assert!(short.lines().count() <= 30 && short.lines().all(|line| line.chars().count() <= 100), "{short}");
         run(&format!("{verb} --help")).exits(0).says_all(&["--witness", "--max-memory", "`initial()`"]);
     }
-    run("analyze -h").exits(0).says("--max-memory");
+    run("analyze --help").exits(0).says("--max-memory");
 
     // A global option before the subcommand still reaches it.
     let history = "testdata/cli/input/register.jsonl";

@@ -1,5 +1,6 @@
 //! The command line and the library as a whole: what all subcommands share.
 
+mod advice;
 mod durations;
 mod first_steps;
 mod library;

@@ -1,5 +1,5 @@
-//! Commands with their output and exit code: trycmd runs each file in `testdata/cli/` as a session, and the `console`
-//! blocks of the README and the manual. `TRYCMD=overwrite cargo test cli` updates the files.
+//! Commands with their output and exit code: trycmd runs each file in `testdata/cli/` as a session.
+//! `TRYCMD=overwrite cargo test cli` updates the files.
 
 use crate::kit::{Desk, Launch, Ran, causet, run};
 use std::io::Write;
@@ -7,11 +7,7 @@ use std::process::Stdio;
 
 #[test]
 fn sessions_are_as_recorded() {
-    let sessions = trycmd::TestCases::new();
-    sessions.case("testdata/cli/*.trycmd").case("README.md").case("docs/*.md").case("docs/reference/*.md");
-    if crate::lacks(&["python3"]) {
-        sessions.skip("docs/reference/custom-models.md");
-    }
+    trycmd::TestCases::new().case("testdata/cli/*.trycmd");
 }
 
 #[test]

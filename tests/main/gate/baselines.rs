@@ -97,7 +97,7 @@ fn slips_in_the_configuration_say_what_to_do() {
 fn a_glob_that_matches_nothing_is_never_a_pass() {
     let folder = project();
     let config = "[[check]]\ninputs = [\"histories\"]\nfail-on = \"never\"\n[[check]]\ninputs = [\"store/*.edn\"]\n";
-    gate(&folder, config).exits(4).says("causet.toml, line 5, column 11: `store/*.edn`: no such folder: store");
+    gate(&folder, config).exits(4).says("causet.toml, line 5, column 11: `store/*.edn`: no such directory: store");
 }
 
 #[test]

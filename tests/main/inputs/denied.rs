@@ -179,7 +179,7 @@ fn a_guess_needs_its_line() {
         ("put 'input':2,'if_absent':true", "roles", 1),
     ] {
         let operations = ["put 'input':1", second, "get 'output':2"];
-        let said = check(&operations, ("", DENY), 3, &["not understood"]);
+        let said = check(&operations, ("", DENY), 3, &["unrecognized"]);
         check(&operations, (&proposed(&said, &[start]), DENY), code, &[]);
     }
     for error in ["read timeout", "read ETIMEDOUT"] {

@@ -78,7 +78,7 @@ fn a_field_that_could_change_the_verdict_is_named() {
         let text = pairs.iter().fold(STALE.to_owned(), |text, (from, to)| text.replace(from, to));
         Desk::with(&[("h", text.as_bytes())]).run("check h --unknown-fields warn").exits(code).says_all(texts).text
     };
-    check(&[("input", "payload"), ("output", "payload")], 3, &["`payload` is not understood"]);
+    check(&[("input", "payload"), ("output", "payload")], 3, &["`payload` is unrecognized"]);
     check(&[("\"key\"", "\"slot\"")], 1, &["if `slot` does not matter"]);
     check(&[("\"key\"", "\"table\":1,\"status\":\"ok\",\"key\"")], 1, &["if `table` does not matter"]);
     check(&[(",\"return\":250", ",\"retrun\":250")], 3, &["line 2", "found `retrun`"]);

@@ -1,10 +1,12 @@
-//! The manual agrees with the product: its generated parts are current, and its links lead somewhere. `cli/sessions.rs` runs its
-//! examples, and `tests/realtime/tutorials.rs` its tutorials.
+//! The manual agrees with the product: its generated parts are current, its examples give the output that they show, and its
+//! links lead somewhere. `tests/realtime/tutorials.rs` follows its tutorials.
 //!
 //! A generated part lies between `<!-- SOURCE -->` and `<!-- /SOURCE -->`; [`generate`] has the sources.
 //! `UPDATE=1 cargo test --workspace --test main -- docs::` writes them.
 
-use crate::kit::run;
+use super::reference;
+use crate::kit::pages::{Output, ShownCommand, sections};
+use crate::kit::{run, shell};
 use std::fs;
 use std::path::PathBuf;
 
@@ -16,7 +18,7 @@ fn pages_in(folders: &[&str]) -> Vec<PathBuf> {
 
 /// The guides and the reference.
 fn manual() -> Vec<PathBuf> {
-    pages_in(&["docs", "docs/tutorials", "docs/reference"])
+    pages_in(&["docs", "docs/guide", "docs/how-it-works", "docs/reference"])
 }
 
 /// The manual and the other pages for users.
@@ -25,7 +27,7 @@ fn pages() -> Vec<PathBuf> {
     others.into_iter().map(PathBuf::from).chain(manual()).collect()
 }
 
-fn row(cells: &[&str]) -> String {
+pub(super) fn row(cells: &[&str]) -> String {
     let cells: Vec<String> = cells.iter().map(|cell| cell.replace('|', "\\|")).collect();
     format!("| {} |\n", cells.join(" | "))
 }
@@ -104,6 +106,10 @@ fn generate(source: &str) -> String {
             let (id, heading) = section.split_once(' ').expect("an id and a heading");
             explained_section(id, heading)
         }
+        Some(("help", "causet")) => reference::commands(),
+        Some(("schema", "config")) => reference::configuration_keys(),
+        Some(("schema", "report")) => reference::report_fields(),
+        Some(("report", command)) => reference::json_report(command),
         Some(("file", path)) => {
             let language = path.rsplit('.').next().unwrap();
             format!("```{language}\n{}```\n", fs::read_to_string(path).unwrap())
@@ -140,6 +146,26 @@ fn generated_parts_are_current() {
 }
 
 #[test]
+fn examples_give_the_output_that_they_show() {
+    let mut differences = Vec::new();
+    for path in pages() {
+        let page = fs::read_to_string(&path).unwrap();
+        let mut lines = sections(&page).into_iter().filter(|it| !it.is_tutorial()).flat_map(|section| section.lines);
+        while lines.any(|line| line == "```console") {
+            let block: Vec<&str> = lines.by_ref().take_while(|line| *line != "```").collect();
+            for command in ShownCommand::all_in(&block) {
+                if command.line.contains(".py") && crate::lacks(&["python3"]) {
+                    continue;
+                }
+                let output = Output::of(shell("sh").args(["-c", &format!("exec 2>&1; {}", command.line)]));
+                differences.extend(command.difference(&output).map(|text| format!("{}: {text}", path.display())));
+            }
+        }
+    }
+    assert!(differences.is_empty(), "{}", differences.join("\n"));
+}
+
+#[test]
 fn each_registry_has_its_table() {
     let manual: String = manual().iter().map(|path| fs::read_to_string(path).unwrap()).collect();
     // Known bugs are too many for a table; `causet explain SYSTEM` lists those of one system.
@@ -153,7 +179,7 @@ fn each_written_page_of_the_reference_is_a_topic_with_an_id_of_its_own() {
     let ids: Vec<String> = registries().iter().flat_map(|registry| entries(registry)).map(|[id, _]| id).collect();
     for path in pages_in(&["docs/reference"]) {
         let (id, page) = (path.file_stem().unwrap().to_str().unwrap(), fs::read_to_string(&path).unwrap());
-        let is_generated = page.contains("\n<!-- ");
+        let is_generated = ["help", "schema", "list"].iter().any(|source| page.contains(&format!("\n<!-- {source} ")));
         if !is_generated {
             assert!(page.starts_with("# "), "{id} has no title");
             let count = ids.iter().filter(|other| other.as_str() == id).count();
@@ -216,7 +242,7 @@ const MERGED_TOPICS: &[(&str, &str)] = &[
     ("spark-details", "A hot key is never split across tasks"),
     ("structure", "which downstream calls each handler makes"),
     ("text-inputs", "Causet removes the same wrappers from every text format"),
-    ("trace-terms", "All subcommands share these definitions"),
+    ("trace-terms", "These terms apply wherever Causet reads traces"),
     ("undecided-spans", "if its fields do not say whether it succeeded"),
     ("unread-fields", "the two writes went to different column families"),
     ("upgrading", "depend on the inner crate that has it"),
@@ -289,15 +315,18 @@ fn the_npm_package_has_the_version_of_the_project() {
 }
 
 #[test]
-fn the_readme_is_short_and_leads_to_each_page() {
+fn the_readme_leads_to_each_chapter_and_the_contents_to_each_page() {
     let readme = fs::read_to_string("README.md").unwrap();
-    assert!(readme.lines().count() < 200);
-    assert!(readme.split_whitespace().count() <= 1150);
     assert!(readme.contains(&format!("Rust {}", env!("CARGO_PKG_RUST_VERSION"))));
-    for path in pages_in(&["docs", "docs/tutorials"]).into_iter().chain([PathBuf::from("docs/reference/registries.md")])
-    {
+    for path in pages_in(&["docs", "docs/guide", "docs/how-it-works"]) {
         let link = format!("]({})", path.display().to_string().replace('\\', "/"));
         assert!(readme.contains(&link), "README.md has no link to {}", path.display());
+    }
+
+    let contents = fs::read_to_string("docs/SUMMARY.md").unwrap();
+    for path in pages_in(&["docs/guide", "docs/how-it-works", "docs/reference"]) {
+        let link = format!("]({})", path.strip_prefix("docs").unwrap().display().to_string().replace('\\', "/"));
+        assert!(contents.contains(&link), "docs/SUMMARY.md has no link to {}", path.display());
     }
 }
 
@@ -308,11 +337,11 @@ fn exit_codes_are_the_same_everywhere_and_each_is_reached_by_a_test() {
         let rows = text.split_once(end).map_or(text, |(table, _)| table).lines();
         rows.filter_map(|line| row(line)?.trim().parse().ok()).collect()
     };
-    let readme = fs::read_to_string("README.md").unwrap();
-    let readme = codes(&readme, "| exit code | meaning |", "\n\n", |line| line.split('|').nth(1));
+    let concepts = fs::read_to_string("docs/guide/concepts.md").unwrap();
+    let documented = codes(&concepts, "| exit code | meaning |", "\n\n", |line| line.split('|').nth(1));
     let help = codes(&run("--help").exits(0).stdout, "Exit codes:\n", "\n\n", |line| line.split_whitespace().next());
-    assert_eq!(readme, [0, 1, 2, 3, 4, 70, 130]);
-    assert_eq!(readme, help);
+    assert_eq!(documented, [0, 1, 2, 3, 4, 70, 130]);
+    assert_eq!(documented, help);
     let sessions = ["testdata/cli/exit-codes.trycmd", "testdata/cli/gate.trycmd"];
     for text in sessions.map(|path| fs::read_to_string(path).unwrap()) {
         for code in 1..=4 {

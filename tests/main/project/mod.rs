@@ -7,3 +7,4 @@ mod import_cycles;
 #[cfg(target_os = "linux")]
 mod install;
 mod licenses;
+mod reference;

@@ -66,7 +66,7 @@ fn the_way_down_in_the_same_file_is_not_applied() {
         assert!(has_key(&keys_of(&format!("{down}\n{drop}\n{up}\n{create}"))), "{down} first");
     }
     assert!(has_key(&keys_of(&format!("{create}\n---- create above / drop below ----\n{drop}"))));
-    assert!(!has_key(&keys_of(&format!("{create}\n-- Down migrations are in another folder.\n{drop}"))));
+    assert!(!has_key(&keys_of(&format!("{create}\n-- Down migrations are in another directory.\n{drop}"))));
 }
 
 #[test]

@@ -186,7 +186,7 @@ fn signals_reach_the_command() {
         let script = "for s in INT TERM; do trap \"./send good; echo got $s; exit\" $s; done; echo $$ >id; while :; do sleep 0.1; done";
         let mut process = gate(&folder, &["--inconclusive", "pass"], script).piped();
         let command = written(&folder, "id");
-        gate_script(&folder, &[], "true").exits(2).says("another run is using this folder");
+        gate_script(&folder, &[], "true").exits(2).says("another run is using this directory");
 
         signal(name, process.id());
         if name == "KILL" {

@@ -220,7 +220,7 @@ impl Mysql {
             ),
             false => output(Command::new(&mysqld).args(&common).arg("--initialize-insecure")),
         };
-        initialized.expect("the data folder can be made");
+        initialized.expect("the data directory can be made");
         let mut command = Command::new(&mysqld);
         command.args(&common).args([
             "--bind-address=127.0.0.1",

@@ -154,7 +154,7 @@ fn a_seeded_power_loss_takes_what_another_sync_would_save_and_a_released_schedul
         return;
     }
     std::thread::scope(|scope| {
-        for (mistake, loss) in [("dsync", "lost its unsynced changes"), ("folder", "its folder was not synced")] {
+        for (mistake, loss) in [("dsync", "lost its unsynced changes"), ("folder", "its directory was not synced")] {
             scope.spawn(move || {
                 let report = replay_losses(&[mistake], true, 1);
                 assert!(report["run"]["disk_changes"].to_string().contains(loss), "{report}");

@@ -83,7 +83,7 @@ fn jobs_on_files_run_the_commands_of_the_servers() {
     for (command, why) in [
         ("MAPREDUCE poison failed", "exit status: 3: poisoned"),
         ("MAPREDUCE in out", "out: File exists"),
-        ("MAPREDUCE ../mapreduce other", "outside the shared folder"),
+        ("MAPREDUCE ../mapreduce other", "outside the shared directory"),
         ("MAPREDUCE missing other", "missing: No such file"),
     ] {
         let reply = client.say(command);

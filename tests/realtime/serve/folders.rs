@@ -22,7 +22,7 @@ fn the_folder_of_another_cluster_is_refused() {
     copy_folder(&other.folder(3), &team.folder(3));
     // One stranger stops neither itself nor the other.
     [3, 1].into_iter().for_each(|server| team.start(server, &[]));
-    team.await_line(1, "the folder of n3 belongs to another cluster");
+    team.await_line(1, "the directory of n3 belongs to another cluster");
     team.kill(3);
     team.start(2, &[]);
     assert_refused(&mut team.command(3, &[]), "it belongs to another cluster than n1 and n2");
@@ -152,7 +152,7 @@ fn lost_servers_are_refused_until_they_are_rebuilt() {
         for server in 1..=3 {
             team.kill(server);
             fs::remove_dir_all(team.folder(server)).unwrap();
-            assert_refused(&mut team.command(server, options), "start with --rebuild and an empty folder");
+            assert_refused(&mut team.command(server, options), "start with --rebuild and an empty directory");
             team.rebuild(server, options);
             write(&team, server, server);
         }

@@ -112,7 +112,7 @@ fn a_database_that_is_corrupt_foreign_outdated_or_missing_is_rejected() {
     }
     let foreign = std::fs::read(other.join("state.redb")).unwrap();
     for (bytes, why) in
-        [(corrupt, "state.redb: it is corrupt"), (foreign, "of another folder"), (outdated, "older than the log")]
+        [(corrupt, "state.redb: it is corrupt"), (foreign, "of another directory"), (outdated, "older than the log")]
     {
         std::fs::write(&database, bytes).unwrap();
         let said = refusal(&mut serve("raft", &data, &[]));

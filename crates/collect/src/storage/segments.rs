@@ -81,7 +81,7 @@ impl Segments {
         let options = &StoreOptions { segment_bytes, ..options.clone() };
         let folder = &options.folder;
         let fail = |error: io::Error| format!("{}: {error}", folder.display());
-        let is_used = || format!("{}: another `causet collect` stores spans in this folder", folder.display());
+        let is_used = || format!("{}: another `causet collect` stores spans in this directory", folder.display());
         let lock = lock_folder(folder, ".lock").map_err(fail)?.ok_or_else(is_used)?;
         let mut inventory = Inventory::of(folder)?;
         inventory.recover(folder, context);

@@ -11,6 +11,7 @@ use causet_checkers::vocabulary::ranges::SELECTORS;
 use causet_checkers::vocabulary::resemblance::{
     Class, class, is_error_text, is_http_error, is_mode, is_permission, is_success_text, is_vague, tells_presence,
 };
+use causet_report::outcome::{UnreadField, UnreadKind};
 use std::collections::BTreeSet;
 
 /// What the records have shown of a field.
@@ -28,7 +29,7 @@ pub(super) struct Sighting {
 
 pub(super) const FIRST_VERSION: &str = "first-version = 1  # if the version 0 stands for an absent key\n\
     first-version = 0  # if a new key has the version 0, as in ZooKeeper";
-const OWN_MODEL: &str = "# if it matters, only a model of your own can check it";
+const OWN_MODEL: &str = "# if it matters, only a custom model can check it";
 
 /// How a field was read without a setting.
 #[derive(Clone)]
@@ -70,7 +71,7 @@ pub(super) fn for_jepsen(path: &str) -> Vec<String> {
         "key = [{}, \"key\"]  # if it is a part of the key; \"value.0\" is the key in `[key value]`",
         quoted(path)
     );
-    vec![key, "# if it matters in another way, only a model of your own can check it".to_owned()]
+    vec![key, "# if it matters in another way, only a custom model can check it".to_owned()]
 }
 
 /// `key` are the paths of the key.
@@ -86,6 +87,22 @@ pub(super) fn settings(path: &str, sighting: &Sighting, key: &[String]) -> Vec<S
         lines.push(format!("# each item of a list has a path of its own, such as {}", quoted(&format!("{path}.0"))));
     }
     lines
+}
+
+/// Puts `input` and `output` first among the proposals. It is for histories whose operations lack these, so that an unread
+/// field probably has them.
+pub(super) fn offer_as_value(field: &mut UnreadField) {
+    let is_offered = |line: &String| ["input =", "output =", "value ="].iter().any(|start| line.starts_with(start));
+    if matches!(field.kind, UnreadKind::Harmless | UnreadKind::Guessed) || field.settings.iter().any(is_offered) {
+        return;
+    }
+
+    let path = quoted(&field.field);
+    let lines = [
+        format!("input = {path}  # if it is the argument of the operations"),
+        format!("output = {path}  # if it is their result"),
+    ];
+    field.settings.splice(..0, lines);
 }
 
 fn meanings(path: &str, sighting: &Sighting, key: &[String]) -> Vec<String> {
@@ -141,7 +158,7 @@ fn selectors(path: &str, sighting: &Sighting) -> Vec<String> {
         Some(Value::Int(_)) => &[Role::Limit, Role::After, Role::From, Role::To],
         _ => &[Role::After, Role::From, Role::To, Role::Prefix],
     };
-    let otherwise = "# if it changes the result in another way, only a model of your own can check it".to_owned();
+    let otherwise = "# if it changes the result in another way, only a custom model can check it".to_owned();
     fitting.iter().map(|fitting| role(path, *fitting, "")).chain([otherwise]).collect()
 }
 

@@ -105,7 +105,7 @@ impl TestProgress {
             (Self::NotBegun, Said::Event(event)) if is_call(event) => Ok(Self::Running),
             (Self::Running, Said::Other) if is_boundary() => Ok(Self::Over),
             (Self::Over, Said::Event(event)) if is_call(event) => Err(io::Error::other(format!(
-                "line {}: this operation belongs to a second test; check the folders in Jepsen's store, or split the log",
+                "line {}: this operation belongs to a second test; check the directories in Jepsen's store, or split the log",
                 at.line
             ))),
             _ => Ok(self),

@@ -1,6 +1,6 @@
 //! Turns records with any names into events or complete operations, as a [`HistoryMapping`] says.
 
-use super::advice::{FIRST_VERSION, Guess, quoted};
+use super::advice::{self, FIRST_VERSION, Guess, quoted};
 use super::cells::{at, brief, is_error, is_zero, name_of, process_of, text, value_at};
 use super::clock::Clock;
 use super::columns::Columns;
@@ -174,6 +174,8 @@ impl Mapper {
             Some(_) => Some(Kind::Ok),
             None => self.outcome(at_record, record, kind)?,
         };
+        let is_return = kind.is_some_and(|kind| kind != Meaning::Invoke);
+        let name = name.filter(|_| !(is_return && has_output_in_place_of_name(&self.inferred.mapping)));
         let name = name.or_else(|| self.name_of_flat_call(process.as_deref()?, kind?, events));
         let (process, name) = self.pair((at_record, record), kind, process, name)?;
         let kind = kind.map(|kind| if kind == Meaning::Invoke { Kind::Invoke } else { outcome.unwrap_or(Kind::Ok) });
@@ -553,12 +555,21 @@ impl Mapper {
         }
         let key = mapping.key.as_ref().map_or(&[][..], OneOrMore::all);
         source.unread_fields = self.unused.inventory.finish(&self.unused.suspects, Some(key), has_rows);
+        if self.unused.missing_side().is_some() {
+            source.unread_fields.iter_mut().for_each(advice::offer_as_value);
+        }
         if let Some((at, reason)) = self.unused.missing_answer() {
             let position = if has_rows { format!("row {}", at.line) } else { at.to_string() };
             source.unread = Some(Skip { position, reason });
         }
         self.unused.report(source, into);
     }
+}
+
+/// Whether a return has its result where a call has the operation's name, as in `0 calls add 4` and `0 gets true`.
+fn has_output_in_place_of_name(mapping: &HistoryMapping) -> bool {
+    let outputs = mapping.output.as_ref().map_or(&[][..], OneOrMore::all);
+    mapping.name_paths().first().is_some_and(|name| outputs.contains(name))
 }
 
 /// Whether all values are pairs, and a read is called with `[key, null]`.

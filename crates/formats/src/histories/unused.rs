@@ -313,6 +313,13 @@ impl Unused {
         self.note_sides(Sides::needed(function, sides), present);
     }
 
+    /// What all reads or all changes lack, as the end of a sentence that begins with "no".
+    pub(super) fn missing_side(&self) -> Option<&'static str> {
+        let sides = [(self.reads, "read has an output"), (self.writes, "change has an input")];
+        let missing = sides.into_iter().find(|((is_needed, is_there), _)| *is_needed && !is_there);
+        missing.map(|(_, text)| text)
+    }
+
     /// Says which fields of the mapping no record has, and whether the values may be in fields that it does not name.
     pub(super) fn report(self, source: &mut Source, into: &mut Reading) {
         let listed = |names: Vec<&String>| names.iter().map(|name| format!("`{name}`")).collect::<Vec<_>>().join(", ");
@@ -326,12 +333,11 @@ impl Unused {
             let names = listed(self.unseen_operations.iter().collect());
             source.warn(format!("no operation is called {names}; `roles-in` takes the recorder's names"));
         }
-        let missing = [(self.reads, "read has an output"), (self.writes, "change has an input")];
-        let missing = missing.iter().find(|((is_needed, is_there), _)| *is_needed && !is_there);
-        if let Some((_, missing)) = missing.filter(|_| !self.names.is_empty()) {
+        if let Some(missing) = self.missing_side().filter(|_| !self.names.is_empty()) {
+            let (verb, them) = if self.names.len() == 1 { ("is", "it") } else { ("are", "them") };
             let reason = format!(
-                "no {missing}, and {} is not understood; name or `ignore` it in [history]; `causet init --from FILE` proposes \
-                 that section",
+                "no {missing}, and {} {verb} unrecognized; map or `ignore` {them} in [history]; `causet init --from FILE` \
+                 proposes that section",
                 listed(self.names.iter().collect())
             );
             into.skipped.push("the whole history", reason);

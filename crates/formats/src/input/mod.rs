@@ -248,7 +248,7 @@ fn open_place(
         return Ok(Opened::File(Box::new(account.into())));
     }
     let Some(source) = open(place, stream).map_err(io)? else {
-        return ignored("deleted after the folder was searched");
+        return ignored("deleted after the directory was searched");
     };
     let mut source = source.with_options(Arc::clone(how.options));
     source.watch(watch);

@@ -179,7 +179,7 @@ impl Search<'_> {
         let fixed: PathBuf = parts.iter().take_while(|part| is_fixed(part)).collect();
         let from = if fixed.as_os_str().is_empty() { Path::new(".") } else { &fixed };
         if !from.is_dir() {
-            return self.errors.push((None, format!("no such folder: {}", from.display())));
+            return self.errors.push((None, format!("no such directory: {}", from.display())));
         }
         // Braces may contain a path separator.
         let is_deep = pattern.contains("**") || pattern.contains('{');

@@ -9,13 +9,14 @@ use regex::bytes::Regex;
 use std::sync::LazyLock;
 
 /// Output that people take for data, by a text in it, and what to do instead.
-const MISTAKEN: [(&str, &str); 7] = [
+const MISTAKEN: [(&str, &str); 8] = [
     ("\"rootServiceName\":", TEMPO_SEARCH),
     ("\"spanSets\":", TEMPO_SEARCH),
     (
         "\"TraceSummaries\":",
         "these are summaries of X-Ray; `aws xray batch-get-traces` prints the traces with their ids",
     ),
+    ("\"resultType\":", "this is the result of a Loki or Prometheus query; Causet joins only OTLP logs to spans"),
     (" [tracer: ", "Java's `console` exporter prints no times and no parents; set OTEL_TRACES_EXPORTER=logging-otlp"),
     ("\"resource spans\":", "the Collector's debug exporter prints spans only with `verbosity: detailed`"),
     ("ARROW1\0", "this is an Arrow file; export the table as Parquet, CSV or JSON lines"),

@@ -86,7 +86,7 @@ impl Source {
         let file = File::open(path)?;
         let about = file.metadata()?;
         if about.is_dir() {
-            return Err(io::Error::new(io::ErrorKind::IsADirectory, "is a folder"));
+            return Err(io::Error::new(io::ErrorKind::IsADirectory, "is a directory"));
         }
         let mut source = Self::new(Box::new(BufReader::with_capacity(BUFFER, file)))?;
         if source.zip.is_some() && about.is_file() {

@@ -359,8 +359,10 @@ fn changed_names(before: &BTreeMap<PathBuf, u64>, after: &BTreeMap<PathBuf, u64>
             (None, _) => "is back",
             _ => "is an earlier file of that name",
         };
-        changes
-            .push(FileChange { path: path.clone(), description: format!("{fate}, because its folder was not synced") });
+        changes.push(FileChange {
+            path: path.clone(),
+            description: format!("{fate}, because its directory was not synced"),
+        });
     }
     changes
 }

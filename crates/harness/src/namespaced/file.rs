@@ -276,7 +276,7 @@ impl ClusterFile {
         // A variable that is not set makes `$VARIABLE/*` the root of the file system.
         let has_variables = matches!(key, "setup" | "start" | "upgrade");
         if text.contains("${data}") && !text.contains("data=") || text.contains("CAUSET_DATA") && !has_variables {
-            return Err(format!("{key}: the variable for the folder is not set there; write {{data}}"));
+            return Err(format!("{key}: the variable for the directory is not set there; write {{data}}"));
         }
         let (mut filled, mut rest) = (String::new(), text);
         while let Some((before, inside)) = rest.split_once('{') {

@@ -114,7 +114,7 @@ impl Machines {
         let network = Network::create(nodes)?;
         let failed = |what: &'static str| move |error: io::Error| format!("can't create {what}: {error}");
         let mut folders = (0..nodes).map(|node| file.data(node)).chain([scratch.clone()]);
-        folders.try_for_each(fs::create_dir).map_err(failed("the folders of the nodes"))?;
+        folders.try_for_each(fs::create_dir).map_err(failed("the directories of the nodes"))?;
         let clocks = equipment.faketime.clone().map(|library| NodeClocks::new(library, scratch.clone(), nodes));
         let disks = (0..nodes).filter(|_| equipment.has_disks).map(|node| Disk::load(&file.data(node)));
         Ok(Self {

@@ -29,7 +29,7 @@ pub(super) fn claim(folder: &Path) -> io::Result<RunClaim> {
     let lock = File::options().write(true).create(true).truncate(false).open(path)?;
     match lock.try_lock() {
         Err(TryLockError::WouldBlock) => {
-            Err(io::Error::other("another run is using it; choose another folder with --out"))
+            Err(io::Error::other("another run is using it; choose another directory with --out"))
         }
         Err(TryLockError::Error(error)) if error.kind() != io::ErrorKind::Unsupported => Err(error),
         _ => Ok(RunClaim { folder: OutFolder::claim(folder, &names)?, _lock: lock }),

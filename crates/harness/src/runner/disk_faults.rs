@@ -100,7 +100,8 @@ impl Stage<'_> {
     pub(super) fn recovery_without_disks(&self) -> Option<String> {
         let was_read_back = self.disks().filter_map(Disk::was_read_back).max()?;
         (!was_read_back && self.cluster.survives_total_crash()).then(|| {
-            "after a power loss no node read what it had written to its data folder; is the data elsewhere?".to_owned()
+            "after a power loss no node read what it had written to its data directory; is the data elsewhere?"
+                .to_owned()
         })
     }
 

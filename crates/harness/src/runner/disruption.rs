@@ -161,8 +161,8 @@ impl Disruption {
         match self {
             Self::Delay => format!("the fault {id} delayed no message: {no_messages}"),
             _ if self.is_of_network() => format!("the fault {id} cut no message: {no_messages}"),
-            Self::PowerLoss => format!("the fault {id} hit no node that had the clients' writes in its data folder"),
-            Self::BitRot | Self::Truncate => format!("the fault {id} found no file to damage in the data folders"),
+            Self::PowerLoss => format!("the fault {id} hit no node that had the clients' writes in its data directory"),
+            Self::BitRot | Self::Truncate => format!("the fault {id} found no file to damage in the data directories"),
             Self::Crash | Self::Restart => format!("the fault {id} ended no process"),
             Self::Pause => format!("the fault {id} stopped no process; did the node leave its process group?"),
             _ => format!("the fault {id} had no effect on any node"),

@@ -89,6 +89,6 @@ fn has_usual_name(path: &str, nodes: &[String]) -> bool {
 /// The error for a file that must not be replaced.
 pub(super) fn foreign(name: &str) -> io::Error {
     io::Error::other(format!(
-        "`{name}` is not from an earlier run, or was edited; move it, or choose another folder with --out"
+        "`{name}` is not from an earlier run, or was edited; move it, or choose another directory with --out"
     ))
 }

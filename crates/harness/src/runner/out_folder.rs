@@ -204,7 +204,7 @@ impl Entry {
 impl Ledger {
     fn read(folder: &Path) -> io::Result<Self> {
         let damaged = |error: &dyn std::error::Error| {
-            io::Error::other(format!("`{LEDGER_FILE}` can't be read ({error}); choose another folder with --out"))
+            io::Error::other(format!("`{LEDGER_FILE}` can't be read ({error}); choose another directory with --out"))
         };
         match fs::read(folder.join(LEDGER_FILE)) {
             Ok(text) => serde_json::from_slice(&text).map_err(|error| damaged(&error)),

@@ -107,7 +107,7 @@ fn attempt(
     manifest.has_final_reads = Some(false);
     manifest.servers_trace_operations = cluster.traces_operations();
     let claim = Arc::new(claim(&trial.out).map_err(|error| match error.kind() {
-        std::io::ErrorKind::PermissionDenied => in_folder(error) + "; give --out a folder that belongs to this user",
+        std::io::ErrorKind::PermissionDenied => in_folder(error) + "; give --out a directory that belongs to this user",
         _ => in_folder(error),
     })?);
     let nodes_folder = prepare(&claim, &trial.out, &manifest).map_err(in_folder)?;

@@ -61,7 +61,7 @@ pub fn check_inputs(inputs: &Inputs) -> Result<(), String> {
 
     match places.iter().find(|place| place.backend().is_none() && can_be_read_only_once(place)) {
         Some(place) => {
-            Err(format!("{}: expected a file or a folder, because each request reads it again", place.name()))
+            Err(format!("{}: expected a file or a directory, because each request reads it again", place.name()))
         }
         None => Ok(()),
     }

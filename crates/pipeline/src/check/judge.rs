@@ -158,7 +158,7 @@ impl CheckOptions {
             None => prepare(history, &query),
         });
 
-        let lost = source.lost.as_ref().filter(|_| !self.lenient).map(|lost| lost_data(lost));
+        let lost = source.lost.as_ref().filter(|_| !self.lenient).map(|lost| lost_data(lost, history));
         let (mut cause, mut unread) = (context.stopped().or(lost), None);
         // What a model of the user's has read is known only afterwards.
         if session.is_none() {
@@ -338,6 +338,9 @@ fn stages(context: &Context) -> Stages {
     })
 }
 
-fn lost_data(lost: &str) -> Unknown {
+fn lost_data(lost: &str, rest: &History) -> Unknown {
+    if rest.is_empty() {
+        return Unknown::missing_data(lost);
+    }
     Unknown::missing_data(format!("{lost}; `lenient` checks the rest"))
 }

@@ -19,6 +19,8 @@ use std::collections::BTreeSet;
 
 const NOTHING_TO_CHECK: &str =
     "no operation has a promise that can be checked; `eventual` needs final reads after a pause, marked as `final`";
+const ONLY_WEAK_READS: &str = "nothing was tested, because the reads promise too little; \
+    `eventual` needs final reads after a pause, marked as `final`";
 
 impl CheckOptions {
     pub(super) fn each_promise(&self, history: &History, source: &Source<'_>, context: &Context) -> Report {
@@ -47,12 +49,19 @@ impl CheckOptions {
         if has_parts {
             let unchecked = promised.unchecked(|_| true);
             let checked = counted(history.len() as u64 - unchecked, "operation");
-            let text = format!("{checked} checked by their own `promise`; beside a stronger one, a write is pending");
+            let text = format!("{checked} checked by their own `promise`; a weaker write may take effect late");
             report.remark(source.input, RemarkKind::Assumption, [text]);
 
             let text = format!("{} at a weak level not checked", counted(unchecked, "operation"));
             let caveat = (unchecked > 0).then_some(Caveat { cause: Doubt::UncheckedLevel, text });
             report.add_caveats(source.input, RemarkKind::Assumption, Vec::from_iter(caveat));
+
+            // Each part sees only its own reads, and would advise to record some although there are others.
+            for result in &mut report.results {
+                if unchecked > 0 && result.doubt == Some(Doubt::NothingTested) {
+                    result.cause = Some(Unknown::missing_data(ONLY_WEAK_READS));
+                }
+            }
         } else {
             let about = Circumstances { property: "promise", ..self.circumstances(source) };
             let cause = Some(Unknown::missing_data(NOTHING_TO_CHECK));

@@ -37,7 +37,7 @@ const ATTRIBUTE_SETTING: &str =
 
 /// The open question of what some fields mean.
 pub(crate) struct FieldQuestion {
-    /// As in "line 3: the field `cf` is not understood".
+    /// As in "line 3: the field `cf` is unrecognized".
     subject: String,
     /// As in "`cf` does not matter".
     usual_answer: String,
@@ -112,7 +112,7 @@ pub(crate) fn obstacle(fields: &[UnreadField], context: &Context) -> Option<Fiel
         false => "use `key`, `roles`, `words` or `ignore` in [history]",
     };
     Some(FieldQuestion {
-        subject: format!("{position}the {noun} {} {verb} not understood", UnreadField::names(named.iter().copied())),
+        subject: format!("{position}the {noun} {} {verb} unrecognized", UnreadField::names(named.iter().copied())),
         usual_answer: UnreadField::irrelevant(&named)?,
         advice: format!("{deny}{advice}"),
         is_plain: policy == UnknownFields::Ask && named.iter().all(|field| field.kind == UnreadKind::Plain),
@@ -157,7 +157,7 @@ pub(crate) fn attribute_fields(
 pub fn attribute_doubt(unread: &[UnreadAttribute], spans: &SpanStore, reading: &ReadOptions) -> Option<String> {
     let fields = attribute_fields(unread, spans, reading);
     let first = fields.iter().find(|field| is_doubtful(field, reading.unknown_fields))?;
-    Some(format!("the field `{}` is not understood; {ATTRIBUTE_ADVICE}", first.field))
+    Some(format!("the field `{}` is unrecognized; {ATTRIBUTE_ADVICE}", first.field))
 }
 
 impl Data {

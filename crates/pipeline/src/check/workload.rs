@@ -83,7 +83,7 @@ impl Workload {
         {
             workload
                 .warnings
-                .push(format!("the run promises {first}; name its folder, and not its history, to check that"));
+                .push(format!("the run promises {first}; name its directory, and not its history, to check that"));
         }
         workload
     }

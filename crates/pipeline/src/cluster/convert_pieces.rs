@@ -29,13 +29,13 @@ impl Sink {
             (Some(path), true) => ConvertedFile::create(path, inputs).map(|file| Self::File(Box::new(file))),
             (Some(path), false) if !path.exists() => {
                 context.note(&format!(
-                    "one file of {id} would not fit into memory; {} becomes a folder of files",
+                    "one file of {id} would not fit into memory; {} becomes a directory of files",
                     path.display()
                 ));
                 OutputFolder::create(path, Readers::of_copy(inputs, path)).map(|folder| Self::Folder(folder, 0))
             }
             _ => Err(io::Error::other(format!(
-                "one file of {id} would not fit into memory; give a new path, which becomes a folder, or raise --max-memory"
+                "one file of {id} would not fit into memory; give a new path, which becomes a directory, or raise --max-memory"
             ))),
         }
     }

@@ -90,7 +90,7 @@ impl Shuffle {
 }
 
 fn failure(folder: &str, error: &io::Error) -> String {
-    format!("temporary files in {folder}: {error}; set TMPDIR to a folder with more space, or raise --max-memory")
+    format!("temporary files in {folder}: {error}; set TMPDIR to a directory with more space, or raise --max-memory")
 }
 
 pub struct LocalEngine<'a> {

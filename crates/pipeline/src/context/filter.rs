@@ -120,6 +120,10 @@ impl FromStr for Moment {
             return Ok(Self::Before(u64::try_from(back.as_nanos()).unwrap_or(u64::MAX)));
         }
 
+        if duration(text).is_ok() {
+            return Err(format!("a relative time counts back from the latest span, and needs a minus: -{text}"));
+        }
+
         let text = text.trim_end_matches(" UTC");
         if text.contains(':')
             && let Ok(time) = format!("1970-01-01T{}Z", text.trim_end_matches('Z')).parse::<jiff::Timestamp>()

@@ -179,7 +179,7 @@ impl Run<'_> {
                 let why = match errors.first() {
                     Some(error) => &error.message,
                     None if leftovers > 0 => "left from an earlier run; the command wrote nothing there",
-                    None => "no such file or folder, or the folder is empty",
+                    None => "no such file or directory, or the directory is empty",
                 };
                 let gap = Gap::new(Answer::Empty, place, format!("`{}`: {why}", input.as_ref()));
                 let line = Some(self.plan.loaded.line(&input.span()));

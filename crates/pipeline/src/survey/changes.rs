@@ -56,7 +56,7 @@ fn set_timing_aside(slowdown: GeneralSlowdown, changes: &mut Changes, report: &m
 
     report.remark(Changes::TIMING, RemarkKind::Warning, [format!("{slowdown}, so no service is blamed for durations")]);
     if report.fail_on.is_some_and(|limit| worst >= limit) {
-        let detail = "the timing is inconclusive; run again, or accept that with `--inconclusive pass`";
+        let detail = "the timing can't be compared; run again, or accept that with `--inconclusive pass`";
         report.cause.get_or_insert_with(|| Unknown::new(GENERAL_SLOWDOWN, detail));
     }
 }

@@ -205,7 +205,8 @@ pub(super) fn servers(
         let address = address.map_err(|_| "hostaddr must be an IP address")?;
         // libpq's default is a folder that was chosen when it was compiled.
         let host = item(&hosts).or_else(|| item(&addresses));
-        let host = host.ok_or("name a host, or the folder of the server's socket, as in host=/var/run/postgresql")?;
+        let host =
+            host.ok_or("name a host, or the directory of the server's socket, as in host=/var/run/postgresql")?;
         let (tls, fallback) = settings.tls(default_roots, address::is_local(&host, address))?;
         Ok(DatabaseUrl {
             product: Product::Postgres,

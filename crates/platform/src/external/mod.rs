@@ -112,7 +112,7 @@ impl ModelProgram {
     pub fn validate(&self) -> Result<(), String> {
         match &self.source {
             ProgramSource::Python(path) => match std::fs::metadata(path) {
-                Ok(metadata) if metadata.is_dir() => Err(format!("{} is a folder", self.described())),
+                Ok(metadata) if metadata.is_dir() => Err(format!("{} is a directory", self.described())),
                 Ok(_) => Ok(()),
                 Err(error) => Err(format!("{}: {error}", self.described())),
             },

@@ -28,8 +28,8 @@ use super::{Look, Renderer, Syntax, headline, lattice};
 use crate::opening;
 use causet_checkers::order::Sort;
 use causet_report::outcome::{
-    Answer, CheckResult, ExcuseKind, InputAccount, InputState, LabReport, RemarkKind, Report, Severity, Skip, Summary,
-    Unknown, Violation,
+    Answer, CheckResult, Doubt, ExcuseKind, Gate, InputAccount, InputState, LabReport, RemarkKind, Report, Severity,
+    Skip, Summary, Unknown, Violation,
 };
 use causet_report::units::{counted, show_count as count};
 use std::collections::BTreeSet;
@@ -41,34 +41,45 @@ const TOLD: usize = 3;
 
 fn render(report: &Report, look: &Look) -> String {
     let report = &printable(report);
-    let mut out = String::new();
-    ignored(&mut out, report, look);
-    skipped(&mut out, report, look);
-    if let Some(gate) = report.gate.as_ref().filter(|_| report.run.is_none()) {
-        if !report.results.is_empty() {
-            results(&mut out, report, look);
-        }
-        repairs(&mut out, report, look);
-        races::text(&mut out, report, look);
-        pairs::text(&mut out, report, look);
-        test_changes::text(&mut out, report, look);
-        gate::gate(&mut out, report, gate, look);
-        ruling::text(&mut out, report);
-        return out;
+    let mut out = match report.gate.as_ref().filter(|_| report.run.is_none()) {
+        Some(gate) => of_gate(report, gate, look),
+        None => sections(report, look),
+    };
+    if !report.results.is_empty() || report.gate.is_some() || report.lab.is_some() {
+        ruling::begin_with_verdict(&mut out, report);
     }
-    if let Some(summary) = report.analysis.summary.filter(|summary| summary.traces > 0) {
-        analysis(&mut out, report, &summary, look);
+    ruling::text(&mut out, report);
+    out
+}
+
+fn of_gate(report: &Report, gate: &Gate, look: &Look) -> String {
+    let mut out = String::new();
+    if !report.results.is_empty() {
+        results(&mut out, report, look);
+    }
+    races::text(&mut out, report, look);
+    pairs::text(&mut out, report, look);
+    test_changes::text(&mut out, report, look);
+    gate::gate(&mut out, report, gate, look);
+    repairs(&mut out, report, look);
+    unread_input(&mut out, report, look);
+    out
+}
+
+/// The report of any other subcommand, without its last line.
+fn sections(report: &Report, look: &Look) -> String {
+    let mut out = String::new();
+    let summary = report.analysis.summary.filter(|summary| summary.traces > 0);
+    if let Some(summary) = &summary {
+        analysis(&mut out, report, summary, look);
     }
     query::text(&mut out, report, look);
     if let Some(diff) = &report.diff {
         headline::warnings(report).for_each(|warning| put!(out, "{ODD}warning: {warning}{ODD:#}"));
         diff::text(&mut out, report, diff, look);
     }
-    if report.analysis.summary.is_none() {
-        repairs(&mut out, report, look);
-    }
     if let Some(order) = &report.order {
-        order::text(&mut out, order, report.vector_clocks.as_ref(), look);
+        order::text(&mut out, report, order, look);
         remarks(&mut out, report, &report.command, look);
     }
     if let Some(run) = &report.run {
@@ -97,13 +108,16 @@ fn render(report: &Report, look: &Look) -> String {
         Some(LabReport::Mutants(_) | LabReport::Script(_) | LabReport::Sweep(_)) => &[],
         None => report.run.as_ref().map_or(&[][..], |run| &run.files),
     };
+    if summary.is_none() {
+        unread_input(&mut out, report, look);
+    }
     if report.analysis.summary.is_none() {
+        repairs(&mut out, report, look);
         laboratory::afterwards(&mut out, files, &report.next, look);
     }
     if report.results.is_empty() && report.answer() == Some(Answer::Empty) {
         overview::account(&mut out, report, look);
     }
-    ruling::text(&mut out, report);
     out
 }
 
@@ -128,6 +142,7 @@ fn analysis(out: &mut String, report: &Report, summary: &Summary, look: &Look) {
     if report.results.is_empty() && report.diff.is_none() {
         headline::warnings(report).for_each(|warning| put!(out, "{ODD}warning: {warning}{ODD:#}"));
     }
+    unread_input(out, report, look);
     repairs(out, report, look);
 
     let is_brief = look.is_brief(report);
@@ -171,6 +186,11 @@ fn repairs(out: &mut String, report: &Report, look: &Look) {
     for repair in headline::repairs(report).filter(|_| look.verbosity >= 0) {
         put!(out, "{DIM}{}{DIM:#}", shortened(&format!("repaired {repair}"), look.width));
     }
+}
+
+fn unread_input(out: &mut String, report: &Report, look: &Look) {
+    ignored(out, report, look);
+    skipped(out, report, look);
 }
 
 /// Files that rules pass over. Hidden ones have their own line, since no one chose to ignore them; the tool's own are
@@ -272,17 +292,8 @@ fn results(out: &mut String, report: &Report, look: &Look) {
             put!(out, "    {}", lattice::measures(&result.measures));
         }
         lattice::text(out, &result.levels);
-        let is_explained = || {
-            report
-                .remarks
-                .iter()
-                .any(|it| it.input == result.input && it.cause == Some(causet_report::outcome::Doubt::MissingCommands))
-        };
-        if look.verbosity >= 0 && result.answer == Answer::Empty && is_of_traces(report, result) && !is_explained() {
-            put!(
-                out,
-                "    no span carries an operation (`causet.op.f`); [extract] in causet.toml derives operations from other spans"
-            );
+        if look.verbosity >= 0 && result.answer == Answer::Empty {
+            why_empty(out, report, result);
         }
         why::of_invariant(out, report, result, look);
         if look.verbosity < 0 || result.counterexamples.is_empty() || look.verbosity == 0 && result.suspects_skew() {
@@ -297,6 +308,22 @@ fn results(out: &mut String, report: &Report, look: &Look) {
         }
     }
     totals(out, report, look, told);
+}
+
+/// Says why an input that has content has no operations.
+fn why_empty(out: &mut String, report: &Report, result: &CheckResult) {
+    let mut remarks = report.remarks.iter().filter(|remark| remark.input == result.input);
+    if is_of_traces(report, result) && !remarks.any(|remark| remark.cause == Some(Doubt::MissingCommands)) {
+        put!(
+            out,
+            "    no span carries an operation (`causet.op.f`); [extract] in causet.toml derives operations from other spans"
+        );
+    }
+
+    let input = report.inputs.iter().find(|input| input.path == result.input && input.operations == 0);
+    if let Some(events) = input.map(|input| input.ignored.nemesis).filter(|events| *events > 0) {
+        put!(out, "    it has {} of the nemesis, which injects faults, but none of a client", counted(events, "event"));
+    }
 }
 
 /// What was assumed about an input, and what its verdicts do not say.

@@ -5,12 +5,12 @@ use super::more;
 use crate::Look;
 use crate::style::{DIM, GOOD, HEAD, ODD};
 use causet_report::outcome::ComparedSpan;
-use causet_report::outcome::{Concurrent, Evidenced, Order, OrderClocks, Pair, SpanEvent, Step};
+use causet_report::outcome::{Concurrent, Evidenced, Order, Pair, Report, SpanEvent, Step};
 use causet_report::units::{counted, show_count as count, show_duration as duration};
 
-pub(super) fn text(out: &mut String, order: &Order, clocks: Option<&OrderClocks>, look: &Look) {
+pub(super) fn text(out: &mut String, report: &Report, order: &Order, look: &Look) {
     match order {
-        Order::Pair(pair) => pair_text(out, pair, clocks, look),
+        Order::Pair(pair) => pair_text(out, report, pair, look),
         Order::Concurrent(found) => concurrent_text(out, found, look),
     }
 }
@@ -46,7 +46,7 @@ fn meaning(edge: &str) -> &str {
     }
 }
 
-fn pair_text(out: &mut String, pair: &Pair, clocks: Option<&OrderClocks>, look: &Look) {
+fn pair_text(out: &mut String, report: &Report, pair: &Pair, look: &Look) {
     let Pair { from, to, relation, .. } = pair;
     let style = match relation.as_str() {
         "unknown" => ODD,
@@ -72,13 +72,18 @@ fn pair_text(out: &mut String, pair: &Pair, clocks: Option<&OrderClocks>, look: 
     put!(out, "{style}{relation}{style:#}{separator}{meaning}{basis}");
     put!(out, "  A  {}{}", named(from), trace(from, to));
     put!(out, "  B  {}{}", named(to), trace(to, from));
+    // The timestamps of a ShiViz log are only positions in it.
+    if !whole && report.inputs.iter().all(|input| input.format != "shiviz") {
+        let side = if to.time_ns < from.time_ns { "before" } else { "after" };
+        put!(out, "  by the recorded timestamps, B is {} {side} A", duration(to.time_ns.abs_diff(from.time_ns)));
+    }
     if look.verbosity < 0 {
         return;
     }
     for fact in &pair.facts {
         fact_text(out, fact, pair, look);
     }
-    if let Some(clocks) = clocks {
+    if let Some(clocks) = &report.vector_clocks {
         super::clocks::text(out, clocks, pair, look);
     }
 }

@@ -12,14 +12,29 @@ pub fn last_line(ruling: &Ruling) -> Option<String> {
 }
 
 pub(super) fn text(out: &mut String, report: &Report) {
-    let (Some(answer), Some(closing)) = (report.answer(), report.closing(headline::stronger_level(report))) else {
-        return;
-    };
+    if let Some(end) = end(report) {
+        put!(out, "{end}");
+    }
+}
+
+/// Puts the last line at the top too, unless the text begins with the sign of that verdict anyway, as that of one check does.
+pub(super) fn begin_with_verdict(text: &mut String, report: &Report) {
+    let Some(end) = end(report) else { return };
+    let verdict = end.lines().next_back().unwrap_or_default();
+
+    let sign = |text: &str| anstream::adapter::strip_str(text).next().and_then(|start| start.chars().next());
+    if sign(text).is_some_and(|first| Some(first) != sign(verdict)) {
+        text.insert_str(0, &format!("{verdict}\n"));
+    }
+}
+
+fn end(report: &Report) -> Option<String> {
+    let (answer, closing) = (report.answer()?, report.closing(headline::stronger_level(report))?);
     let (mark, word) = match lattice::is_only_partial(report) {
         true => ((ODD, '≈'), lattice::PARTIAL),
         false => (mark(answer), answer.id()),
     };
-    put!(out, "{}", lines(&closing, mark, word));
+    Some(lines(&closing, mark, word))
 }
 
 /// How many rows of a terminal it takes.

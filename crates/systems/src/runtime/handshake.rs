@@ -158,7 +158,7 @@ impl Handshake {
                 self.remember(peer, &theirs).await?;
                 Ok(peer)
             }
-            (_, Fitness::Outdated) => Err(refused(format!("the folder of n{peer} is an old copy"))),
+            (_, Fitness::Outdated) => Err(refused(format!("the directory of n{peer} is an old copy"))),
             _ => Err(io::ErrorKind::ConnectionAborted.into()),
         }
     }
@@ -198,10 +198,10 @@ impl Handshake {
         let (mut known, me, remedy) = (self.known(), self.layout.me, &self.remedy);
         let conflicts = known.roster.conflicts(theirs);
         if conflicts == [peer] {
-            return Err(refused(format!("n{peer} has lost the folder that it had in this cluster")));
+            return Err(refused(format!("n{peer} has lost the directory that it had in this cluster")));
         }
         if conflicts == [me] {
-            known.expulsion = Some(format!("n{peer} knows n{me} with another folder, so data is lost; {remedy}"));
+            known.expulsion = Some(format!("n{peer} knows n{me} with another directory, so data is lost; {remedy}"));
             return Err(io::ErrorKind::ConnectionAborted.into());
         }
         if !conflicts.is_empty() {
@@ -209,11 +209,11 @@ impl Handshake {
             if known.strangers.len() >= majority(self.layout.servers.into()) {
                 let names: Vec<String> = known.strangers.iter().map(|node| format!("n{node}")).collect();
                 // Servers that began with empty folders while this one was down look like another cluster too.
-                let doubt = ", or they have lost their folders and this is the last copy of the data; keep it";
+                let doubt = ", or they have lost their directories and this is the last copy of the data; keep it";
                 let doubt = if conflicts.contains(&me) { "" } else { doubt };
                 known.expulsion = Some(format!("it belongs to another cluster than {}{doubt}", names.join(" and ")));
             }
-            return Err(refused(format!("the folder of n{peer} belongs to another cluster than this server's")));
+            return Err(refused(format!("the directory of n{peer} belongs to another cluster than this server's")));
         }
         known.strangers.remove(&peer);
         if theirs.outdates(me, &known.starts) {

@@ -175,7 +175,7 @@ impl ServeOptions {
             return Err("only mapreduce runs jobs on files".to_owned());
         }
         if let Some(files) = self.files.as_ref().filter(|files| !files.is_dir()) {
-            return Err(format!("{} is not a folder", files.display()));
+            return Err(format!("{} is not a directory", files.display()));
         }
         self.options.iter().try_for_each(|(name, value)| about.check_option(name, value))?;
         for (name, value) in &self.options {
@@ -223,8 +223,8 @@ impl ServeOptions {
     /// What an operator can do about a folder that has lost data.
     pub(super) fn remedy(&self, about: &SystemInfo) -> String {
         match self.obstacle_to_rebuild(about) {
-            _ if self.cluster.len() == 1 => "restore the folder from a backup, or use an empty one".to_owned(),
-            None => "start with --rebuild and an empty folder, which the other servers fill".to_owned(),
+            _ if self.cluster.len() == 1 => "restore the directory from a backup, or use an empty one".to_owned(),
+            None => "start with --rebuild and an empty directory, which the other servers fill".to_owned(),
             Some(obstacle) => format!(
                 "this server can't be rebuilt: {obstacle}; stop all servers, and restore all folders from a backup made \
                  while all were stopped, or empty them all"
@@ -270,7 +270,7 @@ impl ServeOptions {
         let defaults: std::collections::BTreeMap<_, _> = of_system.chain(defaults(about)).collect();
         chosen.retain(|name, value| defaults.get(&**name) != Some(&&**value));
         let options: String = chosen.iter().map(|(name, value)| format!(", {name}={value}")).collect();
-        let bug = self.mutant.map(|mutant| format!(", known bug {}", mutant.id)).unwrap_or_default();
+        let bug = self.mutant.map(|mutant| format!(", seeded bug {}", mutant.id)).unwrap_or_default();
         let members = self.initial_members.filter(|members| *members != self.cluster.len());
         let members = members.map(|members| format!(", {members} initial members")).unwrap_or_default();
         format!("{} with {} servers{members}{options}{bug}", about.entry.id, self.cluster.len())

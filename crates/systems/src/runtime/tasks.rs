@@ -123,7 +123,7 @@ pub(super) fn inside(root: &Path, name: &str) -> io::Result<PathBuf> {
         || name.starts_with(FAILED)
         || !real.is_some_and(|real| root.canonicalize().is_ok_and(|root| real.starts_with(root)))
     {
-        return Err(io::Error::other("it is outside the shared folder"));
+        return Err(io::Error::other("it is outside the shared directory"));
     }
     Ok(path)
 }

@@ -27,15 +27,13 @@ use std::sync::Arc;
 use std::time::Duration;
 
 #[derive(Clone, Debug, clap::Args)]
-#[command(after_help = "Examples:
+#[command(before_help = "Examples:
   causet collect --store data
-  causet analyze data
-  OTEL_EXPORTER_OTLP_ENDPOINT=http://127.0.0.1:4317 my-service
-  causet collect --store data --listen 0.0.0.0 --secret-file token --keep 7d
-
-Exporters send OTLP over gRPC or HTTP. Without --listen, only localhost can connect.
-Addresses beyond loopback need --secret-file, --tls-client-ca or --trusted-network.
-Without --store, traces are received but not stored.")]
+  causet collect --store data --property linearizable --model kv
+  causet collect --store data --listen 0.0.0.0 --secret-file token --keep 7d")]
+#[command(after_long_help = "Exporters send OTLP over gRPC (port 4317) or HTTP (4318), and the web UI is on port 4319.
+Without --listen, only localhost can connect. Addresses beyond loopback need --secret-file,
+--tls-client-ca or --trusted-network. Without --store, traces are analyzed but not stored.")]
 pub(in crate::cli) struct Arguments {
     /// Directory for the traces; every subcommand can read it, even while it is being written
     #[arg(long, value_name = "DIR")]

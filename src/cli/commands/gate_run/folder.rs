@@ -27,7 +27,7 @@ impl RunFolder {
         let mut lock =
             File::open(&mark).map_err(|error| if error.kind() == ErrorKind::NotFound { foreign() } else { error })?;
         if matches!(lock.try_lock(), Err(TryLockError::WouldBlock)) {
-            return Err(io::Error::other("another run is using this folder; choose another with --out"));
+            return Err(io::Error::other("another run is using this directory; choose another with --out"));
         }
         let mut text = Vec::new();
         lock.read_to_end(&mut text)?;
@@ -59,5 +59,5 @@ impl RunFolder {
 }
 
 fn foreign() -> io::Error {
-    io::Error::other("the folder is not empty, and not from `causet gate --run`; choose another with --out")
+    io::Error::other("the directory is not empty, and not from `causet gate --run`; choose another with --out")
 }

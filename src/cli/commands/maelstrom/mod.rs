@@ -42,13 +42,15 @@ pub(in crate::cli) enum What {
     /// Run nodes under a workload, and check the history
     #[command(
         args_override_self = true,
-        after_help = "Examples:
+        before_help = "Examples:
   causet maelstrom test -w echo --bin ./echo --node-count 1 --time-limit 10
-  causet maelstrom test -w broadcast --bin ./node --node-count 25 --time-limit 20 --rate 100 --latency 100
-  causet maelstrom test -w lin-kv --bin raft.rb --node-count 3 --concurrency 2n --nemesis partition"
+  causet maelstrom test -w broadcast --bin ./node --node-count 25 --rate 100 --latency 100
+  causet maelstrom test -w lin-kv --bin raft.rb --node-count 3 --nemesis partition"
     )]
     Test(Box<Arguments>),
     /// Show the results from the `store` directory in a browser
+    #[command(before_help = "Examples:
+  causet maelstrom serve --port 8080")]
     Serve(store::Arguments),
 }
 

@@ -47,7 +47,7 @@ pub(super) fn folder(given: Option<&Path>, workload: &str) -> Result<PathBuf, St
 /// Serves the store until the process is interrupted.
 pub(super) fn serve(&Arguments { host, port }: &Arguments) -> Result<u8, String> {
     let store =
-        fs::canonicalize(STORE).map_err(|error| format!("{STORE}: {error}; run a test in this folder first"))?;
+        fs::canonicalize(STORE).map_err(|error| format!("{STORE}: {error}; run a test in this directory first"))?;
     let failed = |error: io::Error| format!("can't listen on port {port} of {host}: {error}; choose another --port");
     let listener = TcpListener::bind((host, port)).map_err(failed)?;
     notes::note(&format!("results at http://{}/", listener.local_addr().map_err(failed)?));

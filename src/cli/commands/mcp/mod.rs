@@ -23,13 +23,12 @@ use std::path::Path;
 const MIN_ANSWER_BYTES: usize = 1000;
 
 #[derive(Clone, Debug, clap::Args)]
-#[command(
-    after_help = "The agent starts this command. It is read-only, and redacts sensitive values unless --show-values is given.
---max-memory applies to each request. See `causet explain mcp`.
-
-Examples:
+#[command(before_help = "Examples:
   causet mcp traces/
-  causet mcp main.jsonl branch.jsonl history.edn"
+  causet mcp main.jsonl branch.jsonl history.edn")]
+#[command(
+    after_long_help = "The agent starts this command. It is read-only, and redacts sensitive values unless --show-values
+is given. --max-memory applies to each request. See `causet explain mcp`."
 )]
 #[command(mut_arg("inputs", |inputs| inputs.help(serving::INPUTS)))]
 pub(in crate::cli) struct Arguments {

@@ -24,22 +24,21 @@ use traffic::Traffic;
 const NAME: &str = "provoke";
 
 #[derive(Clone, clap::Args)]
-#[command(
-    after_help = "Without --app, the requests of a Python test suite race inside isolated copies of the test process.
-This covers Django, Flask and FastAPI on Linux; `causet explain provoke-tests` lists the limits.
-
-With --app, any application is tested over HTTP. This modifies the database and sends each write request
-many times, including any emails and payments that it triggers, so use a test database and a test instance.
-Afterwards, the rows and the keys of --redis are restored; files and other services are not.
-The command gets the address of a recording proxy in BASE_URL. Without a command, click through the
-application at that address, and press Enter. See `causet explain provoke`.
-
-Examples:
+#[command(before_help = "Examples:
   causet provoke -- pytest
   causet provoke --fail-on medium -- python manage.py test
-  causet provoke --app http://localhost:3000 --database postgres://localhost/shop --scratch shop -- npx playwright test
-  causet provoke --app http://localhost:8000 --database mysql://root@localhost/shop --scratch shop --pair 'POST /orders'
-  causet provoke --database postgres://localhost/shop --scratch shop --clean"
+  causet provoke --app http://localhost:3000 --database postgres://localhost/shop \\
+      --scratch shop -- npx playwright test
+  causet provoke --database postgres://localhost/shop --scratch shop --clean")]
+#[command(
+    after_long_help = "Without --app, the requests of a Python test suite race inside isolated copies of the test process.
+This covers Django, Flask and FastAPI on Linux; `causet explain provoke-tests` lists the limits.
+
+With --app, any application is tested over HTTP. This modifies the database and sends each write
+request many times, including any emails and payments that it triggers, so use a test database and
+a test instance. Afterwards, the rows and the keys of --redis are restored; files and other
+services are not. The command gets the address of a recording proxy in BASE_URL. Without a command,
+click through the application at that address, and press Enter. See `causet explain provoke`."
 )]
 pub(in crate::cli) struct Arguments {
     /// URL of the running application

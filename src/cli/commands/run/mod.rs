@@ -31,13 +31,12 @@ const PROGRAM_RATE: u32 = 200;
 const SYSTEM_RATE: u32 = 200;
 
 #[derive(Clone, Debug, clap::Args)]
-#[command(after_help = "Examples:
+#[command(before_help = "Examples:
   causet run raft --faults crash,pause,partition
   causet run raft --mutant ack-before-commit --faults partition
   causet run etcd.toml --workload lin-kv --faults partition,crash,pause
-  causet run --bin ./node --workload lin-kv --faults partition,pause
-  causet run --bin python3 --workload broadcast --nodes 5 -- broadcast.py
   causet run --bin ./node --workload lin-kv --faults crash --shrink
+  causet run --bin python3 --workload broadcast --nodes 5 -- broadcast.py
   causet run --replay causet-run/node/schedule.toml")]
 #[command(group = clap::ArgGroup::new("operations").args(["workload", "replay"]))]
 pub(in crate::cli) struct Arguments {

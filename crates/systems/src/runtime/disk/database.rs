@@ -101,7 +101,7 @@ impl Database {
 
         let database = Self { file, path, folder, failure: Mutex::default() };
         if attempt(|| database.head())?.folder != folder {
-            return Err(io::Error::other(format!("{FILE}: it is the database of another folder")));
+            return Err(io::Error::other(format!("{FILE}: it is the database of another directory")));
         }
         Ok(database)
     }

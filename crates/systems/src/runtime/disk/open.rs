@@ -101,7 +101,7 @@ impl Claim {
         }
         let Label { folder, generation, .. } = index.label;
         match EndMark::read(&path.join(MARK)) {
-            Some(mark) if mark.owner != folder => return lost("it is the log of another folder".to_owned()),
+            Some(mark) if mark.owner != folder => return lost("it is the log of another directory".to_owned()),
             Some(mark) if mark.file > generation => return lost("it is an old copy".to_owned()),
             Some(mark) if mark.file == generation && mark.length > scan.end => {
                 return lost(format!("it is intact up to byte {} of {}", scan.end, mark.length));

@@ -153,7 +153,7 @@ fn a_damaged_folder_is_refused_unchanged_or_has_all_frames_and_no_wrong_blob() {
         before.iter().for_each(|(file, bytes)| fs::write(file, bytes).unwrap());
         let warnings = RefCell::new(Vec::new());
         let Ok(mut folder) = Folder::open(&path, &Claim::default(), 0, &|text| warnings.borrow_mut().push(text)) else {
-            assert!(files(&path) == before, "seed {seed}: a refused folder was changed");
+            assert!(files(&path) == before, "seed {seed}: a refused directory was changed");
             assert!([LOG, MARK].map(|name| path.join(name)).iter().any(|file| before.get(file) != intact.get(file)));
             refused += 1;
             continue;
