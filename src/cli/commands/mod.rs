@@ -139,7 +139,7 @@ pub(super) enum Command {
     Convert(convert::Arguments),
     /// List formats, models, properties, systems, detectors …
     List(list::Arguments),
-    /// Print the documentation of a format, model, detector …
+    /// Explain a term or an id from a report, or print a page of the manual
     Explain(explain::Arguments),
     /// Generate the man page, shell completions and JSON Schemas
     #[command(subcommand)]
