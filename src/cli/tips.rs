@@ -73,7 +73,8 @@ pub(super) fn with_tips(mut error: Error, words: &[OsString]) -> Error {
         let mut before_options = typed.take_while(|word| !word.starts_with('-'));
         let input = before_options.find(|word| command.find_subcommand(word).is_none() && Path::new(word).exists());
         let check = input.filter(|input| verb.is_none() && is_history(input)).and_then(|input| for_input(input, ""));
-        let examples = tips.into_iter().map(|tip| with_input(tip, input));
+        let is_repeated = |tip: &String| check.is_some() && tip.starts_with("causet check history.jsonl  ");
+        let examples = Vec::from_iter(tips.into_iter().filter(|tip| !is_repeated(tip)).map(|tip| with_input(tip, input)));
         let tips = check.into_iter().chain(examples).map(StyledStr::from).collect();
         error.insert(ContextKind::Suggested, ContextValue::StyledStrs(tips));
     }

@@ -101,6 +101,7 @@ pub(super) static ALL: &[Topic] = &[
     topic!("recorders"),
     topic!("recording-races" in "docs/reference/races.md", "Recording SQL parameters and commits"),
     topic!("repairs" in "docs/reference/trace-analysis.md", "Repairs"),
+    topic!("replies-and-clocks"),
     topic!("report-ids"),
     topic!("results" in "docs/reference/histories.md", "Operation results"),
     topic!("rules-by-key" in "docs/reference/expectations.md", "Rules by key"),
