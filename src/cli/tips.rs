@@ -74,7 +74,8 @@ pub(super) fn with_tips(mut error: Error, words: &[OsString]) -> Error {
         let input = before_options.find(|word| command.find_subcommand(word).is_none() && Path::new(word).exists());
         let check = input.filter(|input| verb.is_none() && is_history(input)).and_then(|input| for_input(input, ""));
         let is_repeated = |tip: &String| check.is_some() && tip.starts_with("causet check history.jsonl  ");
-        let examples = Vec::from_iter(tips.into_iter().filter(|tip| !is_repeated(tip)).map(|tip| with_input(tip, input)));
+        let examples =
+            Vec::from_iter(tips.into_iter().filter(|tip| !is_repeated(tip)).map(|tip| with_input(tip, input)));
         let tips = check.into_iter().chain(examples).map(StyledStr::from).collect();
         error.insert(ContextKind::Suggested, ContextValue::StyledStrs(tips));
     }
@@ -165,14 +166,15 @@ fn for_verb(error: &mut Error, command: &Command) -> Vec<String> {
     }
 
     let verbs = Verb::all(command);
-    let mut tips: Vec<String> = verbs.iter().filter(|verb| verb.is_nested_as(&typed)).map(Verb::tip).collect();
-    if !tips.is_empty() {
+    let nested: Vec<String> = verbs.iter().filter(|verb| verb.is_nested_as(&typed)).map(Verb::tip).collect();
+    if !nested.is_empty() {
         error.remove(ContextKind::SuggestedSubcommand);
+        return nested;
     }
 
     let of_verbs: Vec<String> = command.get_subcommands().map(own_examples).collect();
     let help = format!("{MAIN_EXAMPLES}\n{MORE_EXAMPLES}\n{}", of_verbs.join("\n"));
-    tips.extend(examples(&help).filter(|example| mentions(example, &typed)));
+    let mut tips: Vec<String> = examples(&help).filter(|example| mentions(example, &typed)).collect();
     if tips.is_empty() {
         tips.extend(verbs.iter().filter(|verb| mentions(&verb.about(), &typed)).map(Verb::tip));
     }

@@ -168,7 +168,7 @@ impl<'a> Client<'a> {
     pub(super) fn read_finally(&mut self, read: &ClientOperation) -> Result<(), &'static str> {
         let Stage { trial, clock, stop, .. } = self.stage;
         let end = clock.elapsed() + trial.settle;
-        let mut problem = "did not return";
+        let mut problem = "did not succeed";
         self.reads_finally = true;
         while stop.raised().is_none() {
             let mut pause = RECONNECT_PAUSE;

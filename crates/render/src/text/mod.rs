@@ -45,7 +45,10 @@ fn render(report: &Report, look: &Look) -> String {
         Some(gate) => of_gate(report, gate, look),
         None => sections(report, look),
     };
-    if !report.results.is_empty() || report.gate.is_some() || report.lab.is_some() {
+
+    // The reports of `races` and of the analyses begin with what they found, or with what decides it.
+    let lists_results = !report.results.is_empty() || report.gate.is_some() || report.lab.is_some();
+    if lists_results && report.command != "races" {
         ruling::begin_with_verdict(&mut out, report);
     }
     ruling::text(&mut out, report);

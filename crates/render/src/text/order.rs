@@ -75,7 +75,7 @@ fn pair_text(out: &mut String, report: &Report, pair: &Pair, look: &Look) {
     // The timestamps of a ShiViz log are only positions in it.
     if !whole && report.inputs.iter().all(|input| input.format != "shiviz") {
         let side = if to.time_ns < from.time_ns { "before" } else { "after" };
-        put!(out, "  by the recorded timestamps, B is {} {side} A", duration(to.time_ns.abs_diff(from.time_ns)));
+        put!(out, "  by their timestamps, B is {} {side} A", duration(to.time_ns.abs_diff(from.time_ns)));
     }
     if look.verbosity < 0 {
         return;
