@@ -10,6 +10,7 @@ use causet_pipeline::{TraceOrder, has_comparison, quoted};
 use clap::builder::StyledStr;
 use clap::error::{ContextKind, ContextValue, ErrorKind};
 use clap::{Arg, Command, CommandFactory, Error};
+use std::collections::BTreeSet;
 use std::ffi::OsString;
 use std::path::Path;
 
@@ -73,10 +74,12 @@ pub(super) fn with_tips(mut error: Error, words: &[OsString]) -> Error {
         let mut before_options = typed.take_while(|word| !word.starts_with('-'));
         let input = before_options.find(|word| command.find_subcommand(word).is_none() && Path::new(word).exists());
         let check = input.filter(|input| verb.is_none() && is_history(input)).and_then(|input| for_input(input, ""));
-        let is_repeated = |tip: &String| check.is_some() && tip.starts_with("causet check history.jsonl  ");
-        let examples =
-            Vec::from_iter(tips.into_iter().filter(|tip| !is_repeated(tip)).map(|tip| with_input(tip, input)));
-        let tips = check.into_iter().chain(examples).map(StyledStr::from).collect();
+        let mut tips = Vec::from_iter(check.into_iter().chain(tips.into_iter().map(|tip| with_input(tip, input))));
+
+        // An example with the user's input may be the same command, with another comment.
+        let mut commands = BTreeSet::new();
+        tips.retain(|tip| commands.insert(tip.split('#').next().unwrap_or_default().trim().to_owned()));
+        let tips = tips.into_iter().map(StyledStr::from).collect();
         error.insert(ContextKind::Suggested, ContextValue::StyledStrs(tips));
     }
     error
@@ -100,11 +103,12 @@ fn for_conversion(words: &[OsString]) -> Option<String> {
     }
 
     let extension = output.trim_end_matches(".gz").trim_end_matches(".zst").rsplit('.').next()?;
-    let format = match (extension, is_history(input)) {
-        (_, true) => "jsonl",
-        ("parquet" | "dot", false) => extension,
-        ("binpb" | "pb", false) => "otlp-proto",
-        (_, false) => "otlp-json",
+    let format = match (extension, format_of(Path::new(input))?.has_traces()) {
+        ("json" | "jsonl", false) => "jsonl",
+        ("json" | "jsonl", true) => "otlp-json",
+        ("binpb" | "pb", true) => "otlp-proto",
+        ("parquet" | "dot", true) => extension,
+        _ => return Some("name a format and a file, as in --to jsonl=out.jsonl; see `causet list formats`".to_owned()),
     };
     Some(format!("causet convert {} --to {format}={}  # see `causet list formats`", quoted(input), quoted(output)))
 }
@@ -166,15 +170,16 @@ fn for_verb(error: &mut Error, command: &Command) -> Vec<String> {
     }
 
     let verbs = Verb::all(command);
-    let nested: Vec<String> = verbs.iter().filter(|verb| verb.is_nested_as(&typed)).map(Verb::tip).collect();
-    if !nested.is_empty() {
+    let mut tips: Vec<String> = verbs.iter().filter(|verb| verb.is_nested_as(&typed)).map(Verb::tip).collect();
+    if !tips.is_empty() {
         error.remove(ContextKind::SuggestedSubcommand);
-        return nested;
     }
 
-    let of_verbs: Vec<String> = command.get_subcommands().map(own_examples).collect();
+    // The examples of a subcommand with others below it would only repeat those tips.
+    let of_verbs: Vec<String> =
+        command.get_subcommands().filter(|verb| !verb.has_subcommands()).map(own_examples).collect();
     let help = format!("{MAIN_EXAMPLES}\n{MORE_EXAMPLES}\n{}", of_verbs.join("\n"));
-    let mut tips: Vec<String> = examples(&help).filter(|example| mentions(example, &typed)).collect();
+    tips.extend(examples(&help).filter(|example| mentions(example, &typed)));
     if tips.is_empty() {
         tips.extend(verbs.iter().filter(|verb| mentions(&verb.about(), &typed)).map(Verb::tip));
     }

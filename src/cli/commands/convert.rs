@@ -151,7 +151,7 @@ fn tell(data: &Data) {
     data.notes.iter().for_each(|(path, _, text)| note(&format!("note: {path}: {text}")));
     let lost = || data.unread_fields.iter().filter(|field| field.kind != UnreadKind::Guessed);
     if lost().next().is_some() {
-        let mut line = format!("warning: not understood, and not converted: {}", UnreadField::names(lost()));
+        let mut line = format!("warning: unrecognized, and not converted: {}", UnreadField::names(lost()));
         causet_render::tame(&mut line);
         note(&line);
     }

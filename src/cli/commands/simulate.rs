@@ -270,11 +270,16 @@ pub(super) fn system(id: &str) -> Result<&'static dyn System, String> {
 /// advice for `raft.py`: it tests the built-in Raft, and passes.
 pub(super) fn or_program(id: &str, verb: &str, error: String) -> String {
     let path = Path::new(id);
-    if !path.is_file() && !id.contains(['.', '/']) {
+    if !path.is_file() && !id.contains('.') {
         return error;
     }
 
     let options = match path.extension() {
+        Some(extension) if extension == "toml" => {
+            return format!(
+                "{id} is no built-in algorithm; `causet run` takes a cluster file, and --replay a saved run"
+            );
+        }
         Some(extension) if extension == "py" => format!("--bin python3 --workload lin-kv -- {}", quoted(id)),
         _ => format!("--bin {} --workload lin-kv", quoted(id)),
     };

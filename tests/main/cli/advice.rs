@@ -39,6 +39,7 @@ fn a_guess_gets_the_command_that_was_meant() {
         desk.run(guess).exits(2).warns(&format!("tip: causet {command} "));
         desk.run(command).exits(0);
     }
+    desk.run("convert history.jsonl out.edn").exits(2).warns("causet list formats").omits("=out.edn");
     // The second file exists, so it may be another input.
     desk.run("convert traces.jsonl history.jsonl").exits(2).omits("=history.jsonl");
 
@@ -48,6 +49,22 @@ fn a_guess_gets_the_command_that_was_meant() {
     desk.run("simulate raft --seeds 10").exits(2).warns("--seeds 1..10").warns("--seed 10");
     desk.run("simulate raft.py").exits(2).warns("causet simulate --bin python3 --workload lin-kv -- raft.py");
     desk.run("run ./node").exits(2).warns("causet run --bin ./node --workload lin-kv");
+    for no_program in ["raft/local-read", "etcd.toml"] {
+        desk.run(&format!("simulate {no_program}")).exits(2).omits("--bin");
+    }
+    assert_eq!(desk.run("verify history.jsonl").exits(2).text.matches("causet check history.jsonl").count(), 1);
+}
+
+#[test]
+fn final_reads_are_advised_only_if_there_are_weak_reads() {
+    let put = |promise: &str| {
+        format!(r#"{{"process":"a","f":"put","key":"x","input":1,"call":0,"return":1,"promise":"{promise}"}}"#)
+    };
+    let desk = Desk::with(&[(
+        "writes.jsonl",
+        format!("{}\n{}\n", put("linearizable"), put("eventual").replace("\"a\"", "\"b\"")),
+    )]);
+    desk.run("check writes.jsonl").exits(3).says("no read returned").omits("final reads");
 }
 
 #[test]

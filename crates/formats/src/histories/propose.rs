@@ -168,7 +168,7 @@ pub(crate) fn section(records: &[Value]) -> String {
         }
     }
     if !choices.is_empty() {
-        text += "\n# To do: these are not understood. Uncomment the lines that are true.\n";
+        text += "\n# To do: these are unrecognized. Uncomment the lines that are true.\n";
         text.extend(choices.iter().map(|line| format!("#{}{line}\n", if line.starts_with('#') { "" } else { " " })));
     }
     text

@@ -6,8 +6,10 @@
 use super::request::{CheckOptions, Source};
 use super::why::Checked;
 use crate::Context;
+use causet_checkers::history::Status;
 use causet_checkers::history::{Declaration, History};
 use causet_checkers::properties::{self, implies};
+use causet_checkers::vocabulary::operations::is_observation;
 use causet_checkers::{Caveat, Doubt, PromisedHistory, models};
 use causet_harness::runner::RunManifest;
 use causet_report::outcome::{Answer, CheckResult, Circumstances, RemarkKind, Report, Unknown};
@@ -32,9 +34,10 @@ impl CheckOptions {
         }
 
         let promised = PromisedHistory::new(history, self.model.as_deref(), &Vec::from_iter(self.property_ids()));
-        let mut parts = Vec::new();
+        let (mut parts, mut checks_a_read) = (Vec::new(), false);
         for check in promised.checks() {
             let part = promised.part(check);
+            checks_a_read |= has_read(&part);
             if !part.is_empty() {
                 // The user's name of a model is kept, since there may be something to say about it.
                 let given = self.model.clone().filter(|name| check.model.is_none() || models::find(name).is_some());
@@ -57,8 +60,8 @@ impl CheckOptions {
             report.add_caveats(source.input, RemarkKind::Assumption, Vec::from_iter(caveat));
 
             // Each part sees only its own reads, and would advise to record some although there are others.
-            for result in &mut report.results {
-                if unchecked > 0 && result.doubt == Some(Doubt::NothingTested) {
+            if has_read(history) && !checks_a_read {
+                for result in report.results.iter_mut().filter(|result| result.doubt == Some(Doubt::NothingTested)) {
                     result.cause = Some(Unknown::missing_data(ONLY_WEAK_READS));
                 }
             }
@@ -88,6 +91,12 @@ impl CheckOptions {
         report.remark(input, RemarkKind::Assumption, [text]);
         Some((history, options))
     }
+}
+
+/// Whether some read has returned.
+fn has_read(history: &History) -> bool {
+    let mut operations = history.operations().iter().enumerate();
+    operations.any(|(index, operation)| operation.status == Status::Ok && is_observation(history.function(index)))
 }
 
 /// A random workload may have no response or no read at some level. That is no gap if another level has tested something.

@@ -46,9 +46,9 @@ fn render(report: &Report, look: &Look) -> String {
         None => sections(report, look),
     };
 
-    // The reports of `races` and of the analyses begin with what they found, or with what decides it.
+    // An analysis begins with what it found. If only a setting can decide a race, asking for it is the answer.
     let lists_results = !report.results.is_empty() || report.gate.is_some() || report.lab.is_some();
-    if lists_results && report.command != "races" {
+    if lists_results && crate::races::deciding_setting(report).is_none() {
         ruling::begin_with_verdict(&mut out, report);
     }
     ruling::text(&mut out, report);

@@ -73,7 +73,7 @@ fn pair_text(out: &mut String, report: &Report, pair: &Pair, look: &Look) {
     put!(out, "  A  {}{}", named(from), trace(from, to));
     put!(out, "  B  {}{}", named(to), trace(to, from));
     // The timestamps of a ShiViz log are only positions in it.
-    if !whole && report.inputs.iter().all(|input| input.format != "shiviz") {
+    if !whole && from.time_ns != to.time_ns && report.inputs.iter().all(|input| input.format != "shiviz") {
         let side = if to.time_ns < from.time_ns { "before" } else { "after" };
         put!(out, "  by their timestamps, B is {} {side} A", duration(to.time_ns.abs_diff(from.time_ns)));
     }

@@ -234,7 +234,7 @@ impl Report {
         let (vacant, others): (Vec<&InputAccount>, Vec<&InputAccount>) =
             self.inputs.iter().partition(|input| matches!(input.ignored_by.as_deref(), Some(EMPTY_FOLDER | EMPTY_RUN)));
         if !vacant.is_empty() {
-            coverage.note(format!("{} without data", counted(vacant.len() as u64, "folder")), Empty);
+            coverage.note(format!("{} without data", counted(vacant.len() as u64, "input")), Empty);
         }
         coverage.stress(|coverage| self.name_unread(coverage, &others));
 

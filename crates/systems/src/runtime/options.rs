@@ -226,7 +226,7 @@ impl ServeOptions {
             _ if self.cluster.len() == 1 => "restore the directory from a backup, or use an empty one".to_owned(),
             None => "start with --rebuild and an empty directory, which the other servers fill".to_owned(),
             Some(obstacle) => format!(
-                "this server can't be rebuilt: {obstacle}; stop all servers, and restore all folders from a backup made \
+                "this server can't be rebuilt: {obstacle}; stop all servers, and restore all directories from a backup made \
                  while all were stopped, or empty them all"
             ),
         }

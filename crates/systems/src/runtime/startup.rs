@@ -63,7 +63,7 @@ async fn inquire(
             let (intact, servers) = (heard.len(), layout.servers);
             return Err(format!(
                 "--rebuild: only {intact} of {servers} servers have data, which is no majority, so acknowledged writes may \
-                 be on none of them; restore all folders from one backup, or empty them all"
+                 be on none of them; restore all directories from one backup, or empty them all"
             ));
         }
         let needs_all = !about.serves_membership_changes();

@@ -10,7 +10,7 @@ use super::{Message, Out, Record, SERVICE, Server};
 use crate::node::NodeId;
 
 const LAST_MEMBER: &str = "the chain consisted of this server alone when it lost its data, so no other server is known to \
-                           have the latest writes; stop all servers, and restore all folders from one backup or empty them";
+                           have the latest writes; stop all servers, and restore all directories from one backup or empty them";
 
 /// How far a server has come that has lost its disk.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
