@@ -69,6 +69,12 @@ fn judge_step<M: Model>(model: &M, history: &History, found: &Counterexample, st
             let alone = oracle::states_among(history, model, from.0, &|i| shown(found, i));
             all.iter().chain(&alone).all(|state| is_obstacle(&step.text, &model.describe(state), from.1))
         }
+        ("refused", None) if says(&format!(", but {} had already been given out", from.1.output)) => {
+            let id = format!("{:?}", from.1.output);
+            let has_id =
+                |state: &M::State| format!("{state:?}").trim_matches(['[', ']']).split(", ").any(|it| it == id);
+            oracle::states_at(history, model, from.0, true).iter().all(has_id)
+        }
         // Checked above: these are the states that were possible.
         ("refused", None) if !found.states.is_empty() => {
             found.states.len() > 5 || found.states.iter().all(|state| state.len() > 79 || says(state))

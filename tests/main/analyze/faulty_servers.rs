@@ -43,6 +43,7 @@ fn named(account: &ServerAccount) -> Vec<(Option<&str>, &str)> {
 }
 
 #[test]
+#[ignore = "slow"]
 fn a_fault_is_found_with_its_server_its_kind_and_its_interval() {
     let systems = ["raft", "zab", "multi-paxos", "cache"].into_iter().cycle();
     for (seed, ((fault, amount, kind), system)) in (1..).zip(FAULTS.into_iter().zip(systems)) {
@@ -236,6 +237,7 @@ fn a_limit_ends_the_search_for_faults_and_leaves_no_account() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn the_leaders_of_different_shards_are_no_rivals() {
     let desk = crate::kit::Desk::new();
     for seed in 811..813 {

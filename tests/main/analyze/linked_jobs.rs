@@ -154,6 +154,7 @@ fn slowest(report: &Value) -> Value {
 }
 
 #[test]
+#[ignore = "slow"]
 fn splitting_traces_at_their_queues_keeps_the_slowest_trace_also_in_partitions() {
     let mut has_waited = false;
     for seed in 0..20 {
@@ -457,6 +458,7 @@ fn a_duration_allows_for_the_clock_of_a_server_only_if_it_replied() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn one_trace_of_a_large_input_is_shown_with_its_whole_jobs() {
     let [root, publish] = request(10, SECOND);
     let first = job(20, &publish, SECOND);

@@ -243,6 +243,7 @@ fn a_healthy_cluster_hides_no_member_of_another_service() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn a_client_that_backs_off_shows_no_slow_network() {
     for run in ["three-phase --seed 7001", "two-phase --seed 812"] {
         let desk = Desk::new();

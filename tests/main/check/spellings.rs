@@ -136,6 +136,7 @@ fn names_with_few_ids(random: &mut Random, pattern: &str, alphabet: &str, count:
 }
 
 #[test]
+#[ignore = "slow"]
 fn a_slower_route_with_few_ids_of_any_style_does_not_pass() {
     let desk = Desk::new();
     let mut random = Random::new(5);

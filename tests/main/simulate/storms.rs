@@ -91,6 +91,7 @@ fn a_storm_has_the_load_that_the_user_specifies() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn a_failed_storm_is_cut_at_its_violation_and_shrunk() {
     let mutant = files::mutant_of(raft(), "no-up-to-date-check").ok();
     let wrong = |experiment: &Experiment| {

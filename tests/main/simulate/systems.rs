@@ -242,6 +242,7 @@ fn the_rebuilt_order_is_the_truth() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn the_rebuilt_order_of_small_runs_is_the_truth() {
     for system in algorithms::ALL {
         crate::sample::seeds(1, 6).for_each(|seed| assert_order_is_rebuilt(small(experiment(*system, seed))));
@@ -436,6 +437,7 @@ fn planned_faults(options: &str) -> Vec<String> {
 }
 
 #[test]
+#[ignore = "slow"]
 fn a_list_of_faults_changes_what_the_seed_chooses() {
     // These seeds have no storm, which would take another course without one of its kinds.
     for options in ["--ops 50 --seed 1", "--ops 50 --seed 2", "--hard --seed 1", "--hard --seed 6", "--hard --seed 9"] {

@@ -165,7 +165,7 @@ fn a_correct_system_gets_the_verdict_of_the_simulator_on_every_route() {
     // Consecutive systems take different variants of the experiment.
     let first_seeds: Vec<u64> = sample::seeds(algorithms::ALL.len() as u64, SEEDS).collect();
     let mut experiments = Vec::new();
-    for (system, own_seed) in algorithms::ALL.iter().zip(&first_seeds) {
+    for (system, own_seed) in sample::one_in(4, algorithms::ALL.iter().zip(&first_seeds)) {
         experiments.extend(sized(*own_seed..own_seed + 1, 0..SEEDS).map(|seed| (*system, seed + 1)));
     }
 

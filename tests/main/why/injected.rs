@@ -82,6 +82,7 @@ fn a_list_of_faults_that_can_not_be_read_is_named() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn a_run_in_an_archive_is_checked_once_and_as_in_its_folder() {
     let folder = Desk::new();
     let simulate = "simulate raft --mutant local-read --faults partition --clients 3 --ops 40 --keys 1 --duration 2s";

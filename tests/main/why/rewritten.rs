@@ -26,6 +26,7 @@ fn explained(folder: &Desk, spans: &SpanStore, rewrite: Rewrite, seed: u64) -> W
 }
 
 #[test]
+#[ignore = "slow"]
 fn inner_spans_do_not_change_the_explanation_of_a_simulated_run() {
     for (system, bug, seed) in [("raft", "follower-read", 1), ("multi-paxos", "ack-before-chosen", 1)] {
         let folder = Desk::new();

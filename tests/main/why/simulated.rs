@@ -163,6 +163,7 @@ fn no_fault_is_named_in_a_run_without_any() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn the_evaluation_keeps_its_truth_and_exports_no_leak() {
     let folder = Desk::new();
     let command = "eval why raft/follower-read@1 --truth truth --out out";

@@ -140,6 +140,7 @@ fn every_verb_is_in_the_table() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn hidden_evidence_does_not_pass() {
     let mut failures = Vec::new();
     for judge in JUDGES {

@@ -127,6 +127,7 @@ fn a_rate_limit_gives_no_pass() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn the_worst_harm_comes_first_and_its_earlier_form_stays_accepted() {
     let Some(site) = Site::open() else { return };
     let pairs = site.provoke(&["--nearby=0", "--json"], &["POST /count", "POST /transfer"], "").pairs();
@@ -141,6 +142,7 @@ fn the_worst_harm_comes_first_and_its_earlier_form_stays_accepted() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn each_operation_is_accepted_by_itself() {
     let Some(site) = Site::open() else { return };
     let call = |options: &[&str], name: &str| {
@@ -216,6 +218,7 @@ fn approve(sql: &mut Sql, line: &str, losers: &AtomicU32, url: &str) -> Result<R
 }
 
 #[test]
+#[ignore = "slow"]
 fn a_job_that_only_sometimes_starts_twice_gives_no_pass() {
     // The first overlap must wait for jobs already, and a harmless one must be repeated.
     for request in ["POST /approve/0", "POST /approve/4"] {

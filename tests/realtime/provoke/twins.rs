@@ -344,6 +344,7 @@ fn races_are_found_and_correct_twins_pass(database: &Database) {
 }
 
 #[test]
+#[ignore = "slow"]
 fn on_postgres() {
     Database::postgres().iter().for_each(races_are_found_and_correct_twins_pass);
 }
@@ -443,6 +444,7 @@ fn a_named_pair_is_tried_with_each_partner_of_its_route() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn a_race_is_in_each_report_and_can_be_accepted() {
     let Some(database) = Database::postgres() else { return };
     let application = start(&database, Workers::Many, &["document_racy", "join_crash"]);

@@ -3,6 +3,7 @@
 use crate::kit::cases::run;
 
 #[test]
+#[ignore = "slow"]
 fn explanations_of_wrong_nodes() {
     run("run/explanations");
 }

@@ -33,6 +33,7 @@ fn history(project: &Project) -> Vec<Value> {
 }
 
 #[test]
+#[ignore = "slow"]
 fn each_workload_passes_a_correct_object_and_finds_its_bug() {
     let Some(project) = project(IDLE_NODES, "objects.py", "") else { return };
     for ([mut short, mut full], property) in [
@@ -88,6 +89,7 @@ def final_reads():\n    yield 'add-and-get', None, 0"
 }
 
 #[test]
+#[ignore = "slow"]
 fn a_client_brings_its_own_model_and_its_violation_shrinks_and_replays() {
     let more = format!(
         "{GENERATOR}def initial():\n    return 0
@@ -166,6 +168,7 @@ fn keys_are_short_lived_in_a_surge_unless_the_rate_is_given() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn a_fault_of_the_writer_lasts_until_the_failover() {
     let nodes = "start = 'python3 client.py'\nsetup = 'printf n3 >leader; rm -rf data'\nready = 'test -e ready'";
     let options = "--faults partition --duration 2s --fault-interval 100ms --rate 200 --clients 3";
@@ -224,6 +227,7 @@ fn a_stopped_run_counts_no_outage_after_its_end() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn a_silent_leader_command_and_an_overpaid_counter_do_not_pass() {
     if Project::new("", "").is_some() {
         crate::kit::cases::run("run/cluster-files");

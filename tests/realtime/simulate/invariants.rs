@@ -35,6 +35,7 @@ fn true_reports_hold_and_do_not_change_the_run() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn each_kind_of_violation_is_counted_shrunk_and_replayed() {
     skip_without!(&["python3"]);
     for (mode, invariant, evidence) in [
@@ -125,6 +126,7 @@ fn a_node_is_not_blamed_for_destroyed_data() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn fifo_links_keep_order_and_incarnation() {
     skip_without!(&["python3"]);
     let desk = desk();

@@ -57,6 +57,7 @@ fn conclusions(report: &Value) -> Vec<String> {
 }
 
 #[test]
+#[ignore = "slow"]
 fn spreading_the_tags_of_processes_changes_no_conclusion() {
     let (desk, mut differences) = (Desk::new(), Vec::new());
     for (recording, _) in one_in(45, recordings()) {

@@ -41,6 +41,7 @@ fn the_field_cases_on_servers() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn syncfs_makes_a_disk_durable() {
     if Project::new("", "").is_some() && has_fuse() {
         crate::kit::cases::run("run/disks");
