@@ -26,8 +26,8 @@ pub(crate) const EARLIER: &str =
 const NO_UNKNOWN: &str =
     "the model has no `unknown` state, so the check assumes that the traces begin in its initial one";
 
-/// The steps of the first search from an unknown state. They suffice for one that hardly goes back.
-const BRIEF_STEPS: u64 = 1 << 15;
+/// The steps of the search from an unknown state if operations are known to be lost. They suffice for one that hardly goes back.
+const STEPS_BESIDE_LOSS: u64 = 1 << 15;
 const STEPS_PER_OPERATION: u64 = 1 << 4;
 
 #[derive(Default)]
@@ -183,37 +183,31 @@ impl ObjectInUse<'_, '_> {
         }
 
         revise(unknown.clone());
-        self.search_from(&unknown, &guessed)
+        self.search_from(&unknown, guessed)
     }
 
     /// The last resort, which has no fast method. `guessed` is the violation from the first guess.
-    fn search_from(&self, unknown: &FromUnknown, guessed: &Verdict) -> Verdict {
+    fn search_from(&self, unknown: &FromUnknown, guessed: Verdict) -> Verdict {
         let Self { check, object, .. } = *self;
 
-        // A long search is mostly needless: the violation from the guess stands, or a loss would explain the one that it finds.
-        let brief = self.budget.at_most(BRIEF_STEPS + STEPS_PER_OPERATION * object.1.len() as u64);
-        let brief_search = ObjectInUse { check, subject: self.subject, object, budget: &brief };
-        let verdict = brief_search.search_once(unknown, guessed);
+        // A long search would most likely end at a violation that the loss explains.
+        let loss = check.history.recording().losses_of([&object.0]).next();
+        let brief = self.budget.at_most(STEPS_BESIDE_LOSS + STEPS_PER_OPERATION * object.1.len() as u64);
+        let budget = if loss.is_some() { &brief } else { self.budget };
+        let search = ObjectInUse { check, subject: self.subject, object, budget };
 
-        let is_out_of_steps = matches!(verdict, Verdict::Unknown(Cause { kind: CauseKind::Steps, .. }));
-        if !is_out_of_steps || brief.steps == self.budget.steps {
-            return verdict;
-        }
-
-        match check.history.recording().losses_of([&object.0]).next() {
-            Some(loss) => Verdict::Unknown(Cause::missing_data(format!(
-                "{}; the search for another state that explains the results reached its limit",
-                loss.reason
-            ))),
-            None => self.search_once(unknown, guessed),
-        }
-    }
-
-    fn search_once(&self, unknown: &FromUnknown, guessed: &Verdict) -> Verdict {
-        match self.linearize(self.check.history, unknown, self.object) {
-            Verdict::Holds(_) if !unknown.is_exact => Verdict::Unknown(Cause::missing_data(EARLIER)),
-            Verdict::Unknown(_) if self.stands(guessed, unknown) => guessed.clone(),
-            verdict => verdict,
+        match (search.linearize(check.history, unknown, object), loss) {
+            (Verdict::Holds(_), _) if !unknown.is_exact => Verdict::Unknown(Cause::missing_data(EARLIER)),
+            (Verdict::Unknown(_), _) if search.stands(&guessed, unknown) => guessed,
+            (Verdict::Unknown(Cause { kind: CauseKind::Steps, .. }), Some(loss))
+                if brief.steps != self.budget.steps =>
+            {
+                Verdict::Unknown(Cause::missing_data(format!(
+                    "{}; the search for another state that explains the results reached its limit",
+                    loss.reason
+                )))
+            }
+            (verdict, _) => verdict,
         }
     }
 
