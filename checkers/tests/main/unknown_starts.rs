@@ -277,7 +277,7 @@ fn verdicts_agree_with_trying_every_start() {
         let known = Query { start_is_known: true, ..query.clone() };
 
         let (mut warm, mut violated) = (0, 0);
-        for seed in 0..crate::sized(100, 20_000) {
+        for seed in 0..crate::sized(250, 20_000) {
             let mut random = Random(seed);
             let record = |at: i64| {
                 let start = 100 + 3 * at + random.below(4) as i64;
