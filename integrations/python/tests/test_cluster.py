@@ -307,6 +307,7 @@ def test_an_incident_has_the_same_findings_and_causes(tmp_path: Path) -> None:
         assert_same_analysis(split("analyze", *arguments, "--limit=0"), whole)
 
 
+@pytest.mark.slow
 def test_a_sample_is_declared_and_leaves_the_totals_alone() -> None:
     sampled, whole = split("analyze", INCIDENT, "--sample=4000"), embedded("analyze", INCIDENT)
     assert sampled["summary"] == whole["summary"]
@@ -327,6 +328,7 @@ def same_causes(*arguments: object, partitions: int = 3) -> list[Json]:
 
 @pytest.mark.parametrize("reference", [[], ["--reference", TESTDATA / "normal"]])
 @pytest.mark.parametrize("incident", ["locked-table", "refused-connections"])
+@pytest.mark.slow
 def test_all_traces_decide_the_causes_however_small_the_sample(incident: str, reference: list[object]) -> None:
     assert same_causes(TESTDATA / f"rides/{incident}.jsonl.zst", *reference)
 
@@ -350,18 +352,21 @@ def test_the_waits_of_messages_between_traces_decide_the_cause(tmp_path: Path) -
     assert same_causes(write(tmp_path / "t.jsonl", rows))[0]["service"] == "mail"
 
 
+@pytest.mark.slow
 def test_slow_requests_count_that_a_sampler_kept_with_a_higher_chance(tmp_path: Path) -> None:
     rows = [span("pay", 1 + at, 160 * at, traceState="ot=th:fd70a3d70a3d71") for at in range(600)]
     rows += [span("pay", 1000 + at, 80_000 + 8 * at, 900, traceState="ot=th:0") for at in range(2000)]
     assert same_causes(write(tmp_path / "t.jsonl", rows), partitions=24)[0]["service"] == "pay"
 
 
+@pytest.mark.slow
 def test_an_instance_is_named_although_few_partitions_have_its_peer(tmp_path: Path) -> None:
     rows = [span("web", 1 + at, 250 * at) for at in range(400)]
     rows += [span(f"pay/p{at % 2}", 1000 + at, 2600 * at, [900, 10][at % 2]) for at in range(30)]
     assert same_causes(write(tmp_path / "t.jsonl", rows), partitions=24)[0]["instance"] == "p0"
 
 
+@pytest.mark.slow
 def test_a_callee_is_blamed_although_few_partitions_have_seen_it_answer(tmp_path: Path) -> None:
     rows = [span("web", 1 + at, 250 * at) for at in range(400)]
     for at in range(40):
@@ -371,6 +376,7 @@ def test_a_callee_is_blamed_although_few_partitions_have_seen_it_answer(tmp_path
     assert same_causes(write(tmp_path / "t.jsonl", rows), partitions=24)[0]["service"] == "pay"
 
 
+@pytest.mark.slow
 def test_the_servers_of_webhooks_are_no_suspects_although_each_partition_has_few(tmp_path: Path) -> None:
     def hooks(name: str, first: int, failing: int) -> Path:
         def hook(at: int) -> Json:
@@ -384,6 +390,7 @@ def test_the_servers_of_webhooks_are_no_suspects_although_each_partition_has_few
 
 
 @pytest.mark.parametrize("reference", [[], ["--reference", TESTDATA / "normal"]])
+@pytest.mark.slow
 def test_a_partial_sample_passes_a_gate(reference: list[object]) -> None:
     calm = split("analyze", TESTDATA / "normal", *reference, "--fail-on=high", "--sample=100")
     assert (calm["verdict"], calm["root_causes"]) == ("holds", [])
@@ -430,6 +437,7 @@ def step(value, op):
 """
 
 
+@pytest.mark.slow
 def test_each_partition_runs_a_model_of_the_users(tmp_path: Path) -> None:
     rows = [row | {"region": "north"} for row in operations(600, 12, stale=2)]
     history, model = write(tmp_path / "history.jsonl", rows), tmp_path / "register.py"

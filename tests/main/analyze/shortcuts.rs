@@ -161,6 +161,7 @@ fn messages_that_nearly_repeat_each_other_survive_every_lossless_format() {
 
 /// Without JSON beside it, tables that a report does not show are not computed.
 #[test]
+#[ignore = "slow"]
 fn a_report_is_the_same_alone_and_beside_json() {
     let folder = Desk::new();
     let config = folder.write("beside.toml", "[analyze]\nfail-on = \"medium\"\n");

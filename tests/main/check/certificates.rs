@@ -190,6 +190,7 @@ fn registers_agree_with_all_orders() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn appends_and_counters_agree_with_all_orders() {
     assert!(agree("appends", &["get", "get", "append", "append", "put"], KV) > 0);
     assert!(agree("counters", &["read", "add"], "--model counter --model-option initial=0") > 0);

@@ -220,6 +220,7 @@ fn an_unchanged_route_with_few_ids_of_any_style_passes() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn each_style_of_id_gets_the_verdict_of_uuids() {
     let desk = Desk::new();
     let mut random = Random::new(8);

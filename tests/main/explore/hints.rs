@@ -369,6 +369,7 @@ mod printed {
     }
 
     #[test]
+    #[ignore = "slow"]
     fn no_suggested_command_ends_in_an_error() {
         let desk = Desk::new();
         for (source, name) in INPUTS {

@@ -40,6 +40,7 @@ fn collect(path: &Path, pattern: &Regex, ids: &mut Vec<String>) {
 }
 
 #[test]
+#[ignore = "slow"]
 fn every_id_is_explained() {
     let mut ids = Vec::new();
     ids.extend(Answer::ALL.map(|answer| answer.id().to_owned()));

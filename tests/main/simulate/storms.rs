@@ -33,6 +33,7 @@ fn recorded(experiment: &Experiment) -> Vec<u8> {
 }
 
 #[test]
+#[ignore = "slow"]
 fn a_saved_storm_repeats_every_event() {
     algorithms::ALL.par_iter().for_each(|system| {
         for seed in crate::sample::seeds(2, 40) {

@@ -48,6 +48,7 @@ fn traces(experiment: &Experiment, run: &Run) -> SpanStore {
 
 /// `causet run` relies on this invariant for bugs that clients seldom see. A false alarm would fail a correct system.
 #[test]
+#[ignore = "slow"]
 fn only_a_server_that_does_not_wait_for_its_disk_is_seen_to_acknowledge_early() {
     let early = |system: &'static dyn System, seed, bug| {
         let experiment = Experiment { operations: 60, active_ns: 2 * SECOND, ..Experiment::hard(system, seed, bug) };

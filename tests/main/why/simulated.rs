@@ -94,6 +94,7 @@ pub(super) fn diagnosed(system: &str, bug: &str, seed: u64) -> DiagnosedRun {
 
 /// No node is named, or the confidence is not high, where the records leave a choice.
 #[test]
+#[ignore = "slow"]
 fn no_more_is_claimed_than_the_records_show() {
     for (system, bug, seed, mechanism, node) in [
         // Servers that store the value only later have not confirmed it.

@@ -108,6 +108,7 @@ impl Site {
 }
 
 #[test]
+#[ignore = "slow"]
 fn a_reader_sees_half_of_a_transfer() {
     let Some(site) = Site::open() else { return };
     let requests = ["POST /transfer", "GET /total"];

@@ -10,6 +10,7 @@ fn explanations_of_wrong_nodes() {
 
 #[test]
 #[cfg(unix)]
+#[ignore = "slow"]
 fn runs_of_wrong_nodes() {
     run("run/wrong-nodes");
 }

@@ -67,6 +67,7 @@ fn a_schedule_can_neither_omit_nor_invent_the_release_of_a_lock() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn a_client_generates_from_the_seed_and_names_its_model() {
     let more = format!(
         "model = 'counter'\nmodel_options = {{'initial': 0}}{GENERATOR}

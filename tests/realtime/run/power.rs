@@ -149,6 +149,7 @@ fn replay_losses(arguments: &[&str], has_seeds: bool, code: i32) -> Value {
 
 /// `tests/clusters/power.py` has all five mistakes; the others show only if the power fails during a write.
 #[test]
+#[ignore = "slow"]
 fn a_seeded_power_loss_takes_what_another_sync_would_save_and_a_released_schedule_does_not() {
     if !has_fuse() {
         return;

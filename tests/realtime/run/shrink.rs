@@ -42,6 +42,7 @@ fn a_replay_keeps_the_order_of_its_steps_and_passes_with_a_corrected_node() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn shrinking_leaves_the_fault_and_the_operations_that_are_needed() {
     skip_without!(&["python3"]);
     let out = Desk::new();

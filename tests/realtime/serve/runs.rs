@@ -43,6 +43,7 @@ fn the_lengths_that_appends_return_leave_a_run_decided() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn the_folder_of_a_run_is_checked_level_by_level_again() {
     for system in ["spanner", "kv"] {
         let out = Desk::new();

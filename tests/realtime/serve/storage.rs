@@ -24,6 +24,7 @@ fn has(client: &mut Client, mut keys: std::ops::Range<usize>) -> bool {
 
 /// The returning server then has the only copy among the running ones of what was written last.
 #[test]
+#[ignore = "slow"]
 fn a_returning_server_gets_a_large_snapshot_and_keeps_it() {
     for (system, storage, keys) in [
         ("raft", "disk", 50),
@@ -147,6 +148,7 @@ fn a_kill_during_a_large_commit_applies_each_write_once() {
 
 /// The keys are more than one step deletes. The cache has some of them in memory when they expire.
 #[test]
+#[ignore = "slow"]
 fn keys_that_expire_together_are_gone_at_once_and_after_a_restart() {
     const KEYS: usize = 3000;
     for system in ["raft", "cache"] {

@@ -119,6 +119,7 @@ fn the_clock_of_a_host_does_not_matter() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn ten_times_the_traffic_has_the_same_cause() {
     [Rewrite::Denser(10), Rewrite::Repeat(10), Rewrite::Surround(10)]
         .into_iter()

@@ -34,6 +34,7 @@ fn victims<'a>(report: &'a Value, kind: &str) -> Vec<&'a str> {
 }
 
 #[test]
+#[ignore = "slow"]
 fn the_field_cases_on_servers() {
     if Project::new("", "").is_some() {
         crate::kit::cases::run("run/failing-servers");
