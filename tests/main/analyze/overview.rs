@@ -28,7 +28,7 @@ fn traces() -> Vec<Vec<&'static str>> {
         vec!["testdata/traces/exact-events/restart-sampled.jsonl"],
         vec!["testdata/traces/jaeger/missing-parents.json"],
         vec!["testdata/traces/zipkin/both-sides.json"],
-        vec!["testdata/traces/shiviz/token-ring.log", "--input-format", "shiviz", "--log-regex", logged],
+        vec!["testdata/traces/shiviz/token-ring.log", "--lenient", "--input-format", "shiviz", "--log-regex", logged],
         vec!["testdata/cli/input/operations.json"],
     ]
 }
