@@ -31,7 +31,6 @@ fn may_pass(case: &Case) -> bool {
 }
 
 #[test]
-#[ignore = "slow"]
 fn each_remark_beside_a_pass_is_settled_or_a_limit() {
     let allowed: Allowed = toml::from_str(&fs::read_to_string("testdata/cases/remarks.toml").unwrap()).unwrap();
     let entries = || allowed.settled.iter().chain(&allowed.limits);
@@ -90,7 +89,6 @@ fn stale_reads(count: usize, has_wrong_cas: bool) -> String {
 }
 
 #[test]
-#[ignore = "slow"]
 fn a_baseline_does_not_accept_what_its_search_has_not_reached() {
     let desk = Desk::new();
     desk.write("causet.toml", "[[check]]\ninputs = 'history.jsonl'\n");

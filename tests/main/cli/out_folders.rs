@@ -8,7 +8,6 @@ const SIMULATED: [&str; 4] = ["history.jsonl", "traces.otlp.jsonl", "truth.json"
 const MINE: &str = "{\"mine\": true}\n";
 
 #[test]
-#[ignore = "slow"]
 fn a_foreign_file_stays_before_and_after_a_run() {
     let search = "simulate raft --mutant local-read --ops 100 --seeds 1..5 --out .";
     let exhaustive = "simulate paxos --exhaustive --workload watch --seed 5 --mutant learn-joins-round --out .";

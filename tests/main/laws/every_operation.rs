@@ -28,7 +28,6 @@ fn serial(operations: &str) -> Vec<Value> {
 }
 
 #[test]
-#[ignore = "slow"]
 fn a_renamed_operation_never_passes_unnamed() {
     let mut passes = BTreeSet::new();
     let mut tested = BTreeSet::new();

@@ -140,7 +140,6 @@ fn every_verb_is_in_the_table() {
 }
 
 #[test]
-#[ignore = "slow"]
 fn hidden_evidence_does_not_pass() {
     let mut failures = Vec::new();
     for judge in JUDGES {

@@ -65,7 +65,6 @@ impl Studio {
 }
 
 #[test]
-#[ignore = "slow"]
 fn a_killed_run_is_undone_and_accepted_races_stay_accepted() {
     let Some(database) = Database::postgres() else { return };
     let Some(psql) = program("postgres", "psql") else { return };
@@ -111,7 +110,6 @@ fn the_checksums_in_an_undo_log_of_0_1_5_are_compared() {
 }
 
 #[test]
-#[ignore = "slow"]
 fn routes_keep_their_released_verdicts() {
     let Some(database) = Database::postgres() else { return };
     let folder = &Path::new(RELEASE_0_1_4).join("stored/provoke");

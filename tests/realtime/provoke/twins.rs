@@ -344,7 +344,6 @@ fn races_are_found_and_correct_twins_pass(database: &Database) {
 }
 
 #[test]
-#[ignore = "slow"]
 fn on_postgres() {
     Database::postgres().iter().for_each(races_are_found_and_correct_twins_pass);
 }
