@@ -78,7 +78,7 @@ pub(super) fn with_tips(mut error: Error, words: &[OsString]) -> Error {
 
         // An example with the user's input may be the same command, with another comment.
         let mut commands = BTreeSet::new();
-        tips.retain(|tip| commands.insert(tip.split('#').next().unwrap_or_default().trim().to_owned()));
+        tips.retain(|tip| commands.insert(tip.split("  #").next().unwrap_or_default().trim().to_owned()));
         let tips = tips.into_iter().map(StyledStr::from).collect();
         error.insert(ContextKind::Suggested, ContextValue::StyledStrs(tips));
     }
